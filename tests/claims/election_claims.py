@@ -742,6 +742,15 @@ def campaigns_fail(c, count, is_limited):
     )
 
 
+@reason("heard no leader since a timeout", r"<n> has heard no leader since its timer fired \(<at>\)")
+def unheard_since_timeout(c, node, at):
+    timer = c.find("timer", node, timer="election")[-1]
+    return at.has(timer) and not any(
+        c.run.sends[e["id"]]["term"] >= c.run.state(node, e["seq"] - 1).term
+        for e in c.find("deliver", node, timer["seq"], type=LOG_REQUESTS)
+    )
+
+
 @reason("heard no leader since it was down", r"<n> has heard no leader since it was down \(<at>\)")
 def unheard_since_crash(c, node, at):
     f = c.run.faults("down", node, "", 0, c.now)[-1]

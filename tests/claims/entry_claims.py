@@ -36,7 +36,7 @@ def is_durable_on(c, entry, what, how, is_all, nodes, leader):
         holders == (nodes or set())
         and own.role == "leader"
         and own.commit < entry[0]
-        and c.run.is_quorum(c.needs_replies, holders, c.now) == bool(leader)
+        and own.config.agree(frozenset(holders)) == bool(leader)
         and is_what_it_seems(c, entry, what)
     )
 
@@ -378,15 +378,33 @@ def arrival(c, node, entry):
     return delivery, c.run.sends[delivery["id"]]
 
 
-@reason("got an entry", r"<n> got entry <e> \(<at>\) in a message that <n> had sent \(<at>\)")
-def got_entry(c, node, entry, at, sender, sent):
+@reason("replaced an entry", r"<n> replaced <e> on <n> with <e> \(<at>\)")
+def replaced_entry(c, leader, old, node, new, at):
+    return not c.run.has(node, old, c.now) and any(
+        at.has(e)
+        and c.run.has(node, old, e["seq"] - 1)
+        and e["index"] <= new[0] <= old[0]
+        and (send := c.run.sends[c.run.input_of(e)["id"]])["from"] == leader
+        and new in map(point, send["entries"])
+        for e in c.find("truncate", node)
+    )
+
+
+@reason(
+    "got an entry",
+    r"<n> got entry <e> \(<at>\) in a message that <n> had sent \(<at>\)"
+    r"(?: before it went down \(<at>\))?",
+)
+def got_entry(c, node, entry, at, sender, sent, down):
     delivery, send = arrival(c, node, entry)
+    crashes = c.run.find("crash", sender, send["seq"], delivery["seq"])
     return (
         c.run.has(node, entry, c.now)
         and at.has(delivery)
         and send["from"] == sender
         and entry in map(point, send["entries"])
         and sent.has(send)
+        and (down.has(crashes[0]) if down else not crashes)
     )
 
 

@@ -189,9 +189,17 @@ def applied_its_entry(c, node, index):
 # ---- reads ----
 
 
-@reason("a quorum must confirm", r"a quorum must confirm that <n> still leads")
-def must_confirm(c, node):
+@reason(
+    "a quorum must confirm",
+    r"a quorum must confirm that <n> still leads(, because the read lacks the word `lease`)?",
+)
+def must_confirm(c, node, lacks_word):
     c.needs_replies, c.entry = node, None
+    if lacks_word and (
+        c.attempt.request["command"].endswith(" lease")
+        or c.run.option("lease_reads", node, c.now) != "on"
+    ):
+        return False
     return "linearizable" in c.attempt.request and c.state(node).role == "leader"
 
 
@@ -534,9 +542,11 @@ def lease_had_ended(c, node, at, end):
     return node == c.node and end.is_about(last) and last <= c.run.time(c.last + 1) + 1
 
 
-@reason("lease is unclear", "the messages do not show that the lease had ended")
-def lease_is_unclear(c):
-    return at_refusal(c).role == "leader" and c.run.option("lease_reads", c.node, c.last) == "on"
+@reason("clock had jumped", r"the clock of <n> had jumped \(<at>\) since its lease began")
+def clock_had_jumped(c, node, at):
+    at_refusal(c)
+    skews = c.run.find("command", until=c.last, verb="skew")
+    return bool(lease_ends(c)) and any(at.has(e) and node in e["on"].split() for e in skews)
 
 
 # ---- the failed expectation in a search's report ----

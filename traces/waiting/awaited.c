@@ -283,10 +283,19 @@ static void explain_transfer(inquiry *q, const goal *g)
 static void explain_has(inquiry *q, const goal *g)
 {
     const wait_request request = wait_find_request(q, g->part->wanted);
-    if (request.index)
-        wait_for_entry(q, g->id, SIM_STATE_LAST, request.index);
-    else if (request.attempt)
+    if (!request.attempt || wait_say_replaced(q, g->id, request))
+        return;
+    if (!request.index) {
         wait_for_request(q, request);
+        return;
+    }
+    /* Another entry at that index is not what the node waits for. */
+    const uint64_t term =
+        q->leader ? trace_entry_at(q->model, q->leader, request.index).term : 0;
+    if (term && term != request.term)
+        wait_say_replaced(q, request.attempt->node_id, request);
+    else
+        wait_for_entry(q, g->id, SIM_STATE_LAST, request.index);
 }
 
 /* The condition is about the match index that the leader keeps for `target`. */
@@ -338,6 +347,8 @@ static void explain_request(inquiry *q, const goal *g)
         if (!request.attempt)
             return;
     }
+    if (wants_commit && wait_say_replaced(q, request.attempt->node_id, request))
+        return;
     if (!q->awaited)
         q->awaited =
             is_pending ? wait_first_stuck_attempt(q, request.attempt) : request.attempt;

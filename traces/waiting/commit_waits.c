@@ -26,8 +26,7 @@ void wait_say_writing(inquiry *q, sim_set writers)
 static sim_set missing_copies(const inquiry *q, sim_id leader, sim_set durable, sim_set writing)
 {
     const sim_set heard = wait_reachable(q, leader, durable, /*writes=*/false);
-    const sim_set needed =
-        wait_lacking_quorum(q, leader, heard, /*to_commit=*/true) & ~durable & ~writing;
+    const sim_set needed = wait_lacking_quorum(q, leader, heard) & ~durable & ~writing;
     return wait_reaches_quorum(q, leader) ? wait_reachable(q, leader, needed, /*writes=*/true)
                                           : 0;
 }
@@ -95,7 +94,7 @@ static copies copies_of(const inquiry *q, sim_id leader, sim_entry_id entry)
         else
             found.writing |= sim_one(id);
     }
-    found.is_on_quorum = !wait_lacking_quorum(q, leader, found.durable, /*to_commit=*/true);
+    found.is_on_quorum = !wait_lacking_quorum(q, leader, found.durable);
     return found;
 }
 
@@ -115,7 +114,7 @@ static void say_copies(inquiry *q, sim_id leader, sim_entry_id entry, const copi
         wait_say(q, WAIT_SUBJECT, "%s%s %s%s; %s",
                  c->is_on_non_voter ? "among the voters, " : "", what,
                  c->durable ? "only on " : "on no node", wait_names(q, c->durable),
-                 wait_quorum(q, leader, c->durable, /*to_commit=*/true));
+                 wait_quorum(q, leader, c->durable));
         return;
     }
     const bool awaits_own_disk = trace_model_unconfirmed(q->model, leader).oldest != NULL;

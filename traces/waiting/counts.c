@@ -68,7 +68,7 @@ static void count_delivery(counter *c, const trace_event *e, const trace_envelop
     sim_set *agreed = &c->agreed[id][m->rpc];
     *agreed |= sim_one(m->head.from);
     to->agreements[m->rpc]++;
-    to->had_quorum[m->rpc] |= !wait_lacking_quorum(c->q, id, *agreed | sim_one(id), false);
+    to->had_quorum[m->rpc] |= !wait_lacking_quorum(c->q, id, *agreed | sim_one(id));
 }
 
 static void count_send(counter *c, const trace_event *e, const trace_envelope *m)

@@ -125,18 +125,20 @@ static void say_kinds(inquiry *q, sim_id id, uint64_t up_to)
                  join(q, items, n));
 }
 
-/* Says how a leader first committed this index, if the trace shows that. */
-static void say_commit(inquiry *q, uint64_t index)
+/* Says how a leader first committed this index, and returns it.  0: the trace does not show
+ * that. */
+static sim_id say_commit(inquiry *q, uint64_t index)
 {
     const trace_event *e = q->t->events;
     while (e < q->t->events + q->seq &&
            !(e->kind == SIM_EVENT_COMMIT && e->as->range.to >= index))
         e++;
     const sim_set quorum = index && e < q->t->events + q->seq ? trace_quorum(q->t, e) : 0;
-    if (quorum)
-        wait_say(q, WAIT_DETAIL,
-                 "%s committed entry %" PRIu64 " (%s), counting the copies on %s", e->node,
-                 index, wait_moment(q, e), wait_names(q, quorum));
+    if (!quorum)
+        return 0;
+    wait_say(q, WAIT_DETAIL, "%s committed entry %" PRIu64 " (%s), counting the copies on %s",
+             e->node, index, wait_moment(q, e), wait_names(q, quorum));
+    return e->node_id;
 }
 
 /* The delivery of the request that brought the entry to the node, or NULL. */
@@ -182,9 +184,15 @@ static void say_arrival(inquiry *q, sim_id id, uint64_t index)
         return;
     const trace_event *send = trace_send_of(q->t, delivery);
     const char *sent = wait_moment(q, send);
-    wait_say(q, WAIT_DETAIL, "%s got entry %s (%s) in a message that %s had sent (%s)",
-             wait_name(q, id), wait_entry(q, entry), wait_moment(q, delivery), send->node,
-             sent);
+    /* A crash does not take back what is in flight. */
+    const trace_event *stop =
+        event_after(events_of(q->model, send->node_id, LIST_LIFECYCLE), send);
+    const char *crash = stop && stop < delivery
+                            ? wait_format(q, " before it went down (%s)", wait_place(q, stop))
+                            : "";
+    wait_say(q, WAIT_DETAIL, "%s got entry %s (%s) in a message that %s had sent (%s)%s",
+             wait_name(q, id), wait_entry(q, entry), wait_moment(q, delivery), send->node, sent,
+             crash);
 }
 
 /* ---- the application ---- */
@@ -515,7 +523,9 @@ static void explain_request(inquiry **q, const trace_part *part)
     const wait_request r = wait_find_request(*q, part->about);
     const bool holds = part->found == TRACE_FOUND_HOLDS; /* but stands under a `not` */
     if (part->subject == TRACE_SUBJECT_COMMITTED && holds) {
-        say_commit(*q, r.index);
+        const sim_id committer = say_commit(*q, r.index);
+        if (committer && committer != r.attempt->node_id)
+            say_arrival(*q, committer, r.index);
         return;
     }
     if (part->subject == TRACE_SUBJECT_COMMITTED && wait_say_given_up(*q, r))

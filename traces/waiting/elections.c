@@ -110,7 +110,7 @@ static const char *election_result(inquiry *q, sim_id id)
 static void say_sole_candidate(inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
-    if (c->count < 2 || wait_lacking_quorum(q, id, sim_one(id), /*to_commit=*/false))
+    if (c->count < 2 || wait_lacking_quorum(q, id, sim_one(id)))
         return;
     wait_cite(q, c->first->stood);
     wait_say(q, WAIT_OMISSION, "%s is a quorum by itself, but has not become leader%s",
@@ -123,7 +123,7 @@ static bool has_unused_votes(const inquiry *q, sim_id id)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
     return c && c->term && !c->ended && sim_count(c->votes) > 1 && !q->t->foreign &&
-           !wait_lacking_quorum(q, id, c->votes, /*to_commit=*/false) &&
+           !wait_lacking_quorum(q, id, c->votes) &&
            !trace_model_unconfirmed(q->model, id).oldest;
 }
 
@@ -217,8 +217,8 @@ static bool is_too_far_behind(inquiry *q, sim_id id)
     for (sim_id peer = 0; (peer = sim_next(answering, peer));)
         if (trace_log_is_ahead(wait_node(q, peer)->last, wait_node(q, id)->last))
             ahead |= sim_one(peer);
-    return !wait_lacking_quorum(q, id, answering, /*to_commit=*/false) &&
-           wait_lacking_quorum(q, id, answering & ~ahead, /*to_commit=*/false);
+    return !wait_lacking_quorum(q, id, answering) &&
+           wait_lacking_quorum(q, id, answering & ~ahead);
 }
 
 /* Another timeout is no remedy for a candidate that has lost because of its log. */
@@ -303,7 +303,7 @@ void wait_for_campaign(inquiry *q, sim_set idle)
 /* False: enough voters run. */
 static bool explain_too_few(inquiry *q, sim_id informed)
 {
-    const sim_set lacking = wait_lacking_quorum(q, informed, q->running, /*to_commit=*/false);
+    const sim_set lacking = wait_lacking_quorum(q, informed, q->running);
     const sim_set left = lacking & q->running;
     if (!lacking)
         return false;
@@ -315,8 +315,7 @@ static bool explain_too_few(inquiry *q, sim_id informed)
         half = lacking == members->voters ? "of the new voters, " : "of the old voters, ";
     wait_say(q, WAIT_DETAIL, "%s%s %s left to vote; %s", half,
              left ? wait_format(q, "only %s", wait_names(q, left)) : "no node",
-             sim_count(left) > 1 ? "are" : "is",
-             wait_quorum(q, informed, q->running, /*to_commit=*/false));
+             sim_count(left) > 1 ? "are" : "is", wait_quorum(q, informed, q->running));
     return true;
 }
 
@@ -399,7 +398,7 @@ void wait_for_election(inquiry *q, sim_set nodes)
     sim_set started = 0;
     for (sim_id id = 0; (id = sim_next(candidates, id));) {
         const sim_set votes = possible_votes(q, id);
-        if (sim_has(votes, id) && !wait_lacking_quorum(q, id, votes, /*to_commit=*/false))
+        if (sim_has(votes, id) && !wait_lacking_quorum(q, id, votes))
             connected |= sim_one(id);
         if (wait_elector(q, id)->campaigns)
             started |= sim_one(id);

@@ -433,14 +433,14 @@ bool wait_say_no_voter_left(inquiry *q, sim_id id);
 
 /* The voters of this server, new or old, of which the set is no quorum; 0: it is one of both.
  */
-sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit);
+sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set);
 /* For a node that the configuration does not count.  what: "only a learner" or the like. */
 void wait_say_no_voter(inquiry *q, wait_rank rank, sim_id id, const char *what);
 /* After wait_quorum(): names the running nodes that do not count toward that quorum, and the
  * change of members by which an absent one does. */
 void wait_say_non_voters(inquiry *q);
 /* "a quorum is 2 of 3", for a set that is none. */
-const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit);
+const char *wait_quorum(inquiry *q, sim_id id, sim_set set);
 /* No fault in force keeps a quorum from answering this server. */
 bool wait_reaches_quorum(const inquiry *q, sim_id id);
 /* For candidates of which none reaches a quorum.  Says nothing if only disks are in the way. */
@@ -628,6 +628,8 @@ bool wait_has_ended(const inquiry *q, wait_request r);
 wait_request wait_find_write(const inquiry *q);
 /* False: no recovery has given up the entry of the request. */
 bool wait_say_given_up(inquiry *q, wait_request r);
+/* False: no leader has overwritten the uncommitted entry of the request in this node's log. */
+bool wait_say_replaced(inquiry *q, sim_id id, wait_request r);
 /* Whether some server has committed the entry of the request, whatever its response says. */
 bool wait_is_committed(const inquiry *q, wait_request r);
 /* Names the storage error behind the answer `disk_failed`.  False: there is none. */

@@ -42,8 +42,7 @@ void wait_name_past_faults_of_quorum(inquiry *q, trace_need need)
     for (sim_id id = 0; (id = sim_next(peers, id));)
         if (find_past_fault(q, need, id, &delay) && !is_fault_of_node(&delay, leader))
             hindered |= sim_one(id);
-    const bool others_suffice =
-        !wait_lacking_quorum(q, leader, voters & ~hindered, /*to_commit=*/true);
+    const bool others_suffice = !wait_lacking_quorum(q, leader, voters & ~hindered);
     const sim_set deciding = others_suffice ? peers & ~hindered : peers;
     for (sim_id id = 0; (id = sim_next(deciding, id));)
         wait_name_past_fault(q, need, id);

@@ -8,21 +8,21 @@
 
 enum { SIDES_LISTED_MAX = 4 };
 
-/* Some engines commit with fewer servers than they need for an election. */
-static trace_shortfall shortfall(const inquiry *q, sim_id id, sim_set set, bool to_commit)
+/* `commits_with_half` permits a commit by fewer servers, but does not prove that one was due.
+ */
+static trace_shortfall shortfall(const inquiry *q, sim_id id, sim_set set)
 {
-    return trace_lacking_quorum(&q->servers[id].members, set,
-                                to_commit && q->t->header.commits_with_half);
+    return trace_lacking_quorum(&q->servers[id].members, set, /*half_suffices=*/false);
 }
 
-sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set, bool to_commit)
+sim_set wait_lacking_quorum(const inquiry *q, sim_id id, sim_set set)
 {
-    return shortfall(q, id, set, to_commit).voters;
+    return shortfall(q, id, set).voters;
 }
 
-const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit)
+const char *wait_quorum(inquiry *q, sim_id id, sim_set set)
 {
-    const trace_shortfall lacking = shortfall(q, id, set, to_commit);
+    const trace_shortfall lacking = shortfall(q, id, set);
     assert(lacking.voters);
     q->short_of_voters = id;
     if (lacking.half != TRACE_HALF_ONLY)
@@ -38,8 +38,11 @@ const char *wait_quorum(inquiry *q, sim_id id, sim_set set, bool to_commit)
 
 bool wait_reaches_quorum(const inquiry *q, sim_id id)
 {
-    return !wait_lacking_quorum(q, id, wait_reachable(q, id, q->all, true),
-                                wait_role_is(q, id, SIM_LEADER));
+    const bool may_do_with_half =
+        q->t->header.commits_with_half && wait_role_is(q, id, SIM_LEADER);
+    return !trace_lacking_quorum(&q->servers[id].members, wait_reachable(q, id, q->all, true),
+                                 may_do_with_half)
+                .voters;
 }
 
 /* The voters that it can exchange messages with. */
@@ -54,7 +57,7 @@ static sim_id best_minority(const inquiry *q, sim_set servers)
 {
     sim_id best = 0;
     for (sim_id id = 0; (id = sim_next(servers, id));) {
-        if (!wait_lacking_quorum(q, id, side_of(q, id), false))
+        if (!wait_lacking_quorum(q, id, side_of(q, id)))
             return 0;
         best = !best || sim_count(side_of(q, id)) > sim_count(side_of(q, best)) ? id : best;
     }
@@ -81,7 +84,7 @@ void wait_say_no_majority(inquiry *q, sim_set candidates)
     const sim_set side = side_of(q, best);
     const sim_set others = side & ~sim_one(best);
     const sim_set voters = wait_voters(q, best) & q->running;
-    const char *quorum = wait_quorum(q, best, side, false);
+    const char *quorum = wait_quorum(q, best, side);
     const char *sides = sides_of(q, voters);
     bool is_heard = false; /* by a voter that cannot answer */
     for (sim_id id = 0; (id = sim_next(voters & ~side, id));)

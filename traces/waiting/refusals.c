@@ -122,6 +122,16 @@ static const char *state_members(const refusal *r)
                                 : "");
 }
 
+/* The `skew` of the leader's clock since its lease began, or NULL.  After that, the simulator's
+ * time does not tell when the lease ends. */
+static const trace_event *skew_during(const trace_model *m, sim_id id, trace_lease lease)
+{
+    const trace_fault *skew = trace_model_latest_fault(m, TRACE_FAULT_CLOCK_SKEWED, id, 0);
+    const bool is_later = skew && skew->set && skew->set->at_us >= lease.from_us;
+    return lease.kind == TRACE_LEASE_TIMED && is_later ? skew->set : NULL;
+}
+
+/* NULL: the trace does not show why there was no lease. */
 static const char *state_lease(const refusal *r)
 {
     const trace_model *m = r->then->model;
@@ -145,13 +155,17 @@ static const char *state_lease(const refusal *r)
     if (lease.kind == TRACE_LEASE_TRANSFER)
         return wait_format(r->q, "the lease of %s had ended with the transfer (%s)", name,
                            wait_place(r->q, lease.transfer));
+    const trace_event *skew = skew_during(m, r->id, lease);
+    if (skew)
+        return wait_format(r->q, "the clock of %s had jumped (%s) since its lease began", name,
+                           wait_place(r->q, skew));
     if (lease.kind == TRACE_LEASE_TIMED && lease.until_us <= r->then->now_us)
         return wait_format(
             r->q,
             "the lease of %s had ended at %s; no quorum had answered a later round "
             "of heartbeats in time to renew it",
             name, wait_time(r->q, lease.until_us));
-    return "the messages do not show that the lease had ended";
+    return NULL;
 }
 
 /* Each evidence_ function is for a reason that the trace confirms.  NULL: it has no details. */
@@ -262,7 +276,8 @@ static void name_faults_of_lease(inquiry *q, sim_id id)
     if (!wait_role_is(q, id, SIM_LEADER))
         return;
     const trace_lease lease = trace_model_lease(q->model, id);
-    if (lease.kind != TRACE_LEASE_TIMED || lease.until_us > q->now_us)
+    if (lease.kind != TRACE_LEASE_TIMED || lease.until_us > q->now_us ||
+        skew_during(q->model, id, lease))
         return;
     const trace_need renewal = {TRACE_NEEDS_REPLY, id,
                                 .since = trace_events_until(q->t, lease.from_us)};
@@ -291,8 +306,9 @@ static bool is_last_word(wait_request r)
 /* For a reason that can be neither confirmed nor contradicted. */
 static bool say_state(inquiry *q, wait_request r, const reason *given)
 {
-    wait_say(q, WAIT_SUBJECT, "when it answered, %s",
-             ask_at(q, r, r.response->seq - 1, given->state));
+    const char *state = ask_at(q, r, r.response->seq - 1, given->state);
+    if (state)
+        wait_say(q, WAIT_SUBJECT, "when it answered, %s", state);
     if (given->topic == ABOUT_LEASE)
         name_faults_of_lease(q, r.attempt->node_id);
     q->is_complete = given->is_final;

@@ -56,14 +56,13 @@ void wait_say_acknowledgments(inquiry *q, sim_id leader, sim_set holders, uint64
         return;
     const acknowledgments acks = acknowledgments_of(q, leader, index, since);
     /* The leader is at fault only if it is certain that it has heard a quorum. */
-    const bool could_commit =
-        !wait_lacking_quorum(q, leader, acks.certain & holders, /*to_commit=*/true);
-    if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders, /*to_commit=*/true))
+    const bool could_commit = !wait_lacking_quorum(q, leader, acks.certain & holders);
+    if (!wait_lacking_quorum(q, leader, sim_one(leader) & holders))
         wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", wait_name(q, leader));
     else if (acks.all_accepted)
         wait_say(q, could_commit ? WAIT_OMISSION : WAIT_SUBJECT,
                  "no acknowledgment was lost or refused");
-    if (!wait_lacking_quorum(q, leader, acks.possible | sim_one(leader), /*to_commit=*/true))
+    if (!wait_lacking_quorum(q, leader, acks.possible | sim_one(leader)))
         return;
     for (sim_id id = 0; (id = sim_next(holders & ~acks.possible, id));)
         if (acks.lost[id]) {

@@ -1,4 +1,5 @@
 /* request_history.c - tells what became of a request before the end of the run. */
+#include "traces/causes/dependencies.h"
 #include "traces/model/commits.h"
 #include "traces/waiting/inquiry.h"
 
@@ -135,6 +136,42 @@ bool wait_say_given_up(inquiry *q, wait_request r)
         wait_say(q, WAIT_DETAIL, "entry %s of %s was committed, but a recovery gave it up (%s)",
                  wait_entry(q, entry), wait_request_name(q, r.attempt), wait_place(q, loss));
     return loss != NULL;
+}
+
+/* The latest event in which a leader's message has removed the entry from this log, or NULL. */
+static const trace_event *removal_of(const inquiry *q, sim_id id, sim_entry_id entry)
+{
+    const event_list *changes = events_of(q->model, id, LIST_LAST);
+    for (size_t i = events_up_to(changes, q->now); i--;) {
+        const trace_event *e = changes->at[i];
+        if (e->kind != SIM_EVENT_TRUNCATE || e->as->truncate.index > entry.index)
+            continue;
+        trace_model_seek(q->past, e->seq - 1);
+        if (trace_has_entry(q->past, id, entry))
+            return trace_delivery_behind(q->t, e) ? e : NULL;
+    }
+    return NULL;
+}
+
+bool wait_say_replaced(inquiry *q, sim_id id, wait_request r)
+{
+    if (!r.index || q->t->foreign || wait_is_committed(q, r))
+        return false;
+    const sim_entry_id entry = {r.index, r.term};
+    const trace_event *removal = removal_of(q, id, entry);
+    if (!removal || trace_has_entry(q->model, id, entry))
+        return false;
+    const trace_event *delivery = trace_delivery_behind(q->t, removal);
+    const trace_event *append = event_after(events_of(q->model, id, LIST_APPENDS), removal);
+    if (!append || append > q->now || trace_delivery_behind(q->t, append) != delivery)
+        return false;
+    trace_model_seek(q->past, append->seq);
+    const uint64_t index = sim_min(entry.index, trace_model_node(q->past, id)->last.index);
+    wait_say(q, WAIT_SUBJECT, "%s replaced %s on %s with %s (%s)",
+             wait_name(q, trace_sender(delivery)), wait_entry(q, entry), wait_name(q, id),
+             wait_entry(q, trace_entry_at(q->past, id, index)), wait_moment(q, removal));
+    q->explained = q->is_complete = true;
+    return true;
 }
 
 bool wait_has_applied(const inquiry *q, sim_id id, wait_request r)

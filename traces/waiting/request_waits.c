@@ -4,6 +4,7 @@
  * needs a leader, and then a commit or the confirmation of a read.  The two are in one file
  * because each can wait for the other: a missing entry for the write that would add it, and a
  * read for the entry at its read index. */
+#include "traces/model/elections/leases.h"
 #include "traces/model/hindrances.h"
 #include "traces/waiting/inquiry.h"
 
@@ -112,6 +113,16 @@ static sim_set voters_that_replied(const inquiry *q, trace_need need)
     return replied;
 }
 
+/* The built-in Raft uses its lease only for a read that asks for that. */
+static const char *unused_lease_words(const inquiry *q, sim_id id, wait_request r)
+{
+    if (r.response || r.attempt->node_id != id || !trace_is_of_built_in_core(q->t))
+        return "";
+    const trace_lease lease = trace_model_lease(q->model, id);
+    const bool has_lease = lease.kind == TRACE_LEASE_TIMED && lease.until_us > q->now_us;
+    return has_lease ? ", because the read lacks the word `lease`" : "";
+}
+
 /* arrival: the event that brought the read to the leader (thesis 6.4). */
 static void explain_read(inquiry *q, sim_id id, wait_request r, const trace_event *arrival)
 {
@@ -122,9 +133,10 @@ static void explain_read(inquiry *q, sim_id id, wait_request r, const trace_even
         wait_say(q, WAIT_DETAIL,
                  "a read needs a committed entry of term %" PRIu64 ", and %s has appended none",
                  n->term, n->name);
-    } else if (r.response || wait_lacking_quorum(q, id, confirmers, /*to_commit=*/true)) {
+    } else if (r.response || wait_lacking_quorum(q, id, confirmers)) {
         q->short_of_voters = id;
-        wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads", n->name);
+        wait_say(q, WAIT_SUBJECT, "a quorum must confirm that %s still leads%s", n->name,
+                 unused_lease_words(q, id, r));
         wait_for_replies(q, need, wait_awaited_voters(q, need));
     } else if (confirmers == sim_one(id)) {
         wait_say(q, WAIT_OMISSION, "%s is a quorum by itself", n->name);
@@ -143,6 +155,9 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r, const trace_ev
     /* The nodes that must catch up for a transfer or a change of members. */
     const sim_set targets =
         trace_request_targets(q->t, r.attempt, wait_voters(q, r.attempt->node_id));
+    /* Once the leader has committed an entry of its term, a read waits for no later one. */
+    const bool needs_no_commit = r.attempt->as->request.linearizable && !r.index &&
+                                 trace_entry_at(q->model, id, n->commit).term == n->term;
     if (wait_say_no_voter_left(q, id))
         return;
     if (!r.index && wait_explain_administration(q, id))
@@ -151,7 +166,7 @@ static void explain_leader(inquiry *q, sim_id id, wait_request r, const trace_ev
         wait_for_apply(q, id);
         if (q->timers_run) /* another leader could answer */
             wait_blame_paths(q, id, wait_voters(q, id), /*writes=*/false);
-    } else if (n->commit < n->last.index && !(targets && r.response)) {
+    } else if (n->commit < n->last.index && !(targets && r.response) && !needs_no_commit) {
         const bool is_own_entry_open = r.index > n->commit && r.index <= n->last.index;
         wait_for_commit(q, id, is_own_entry_open ? r.index : n->commit + 1);
     } else if (targets) {

@@ -22,7 +22,7 @@ void wait_explain_no_successor(inquiry *q, sim_id leader)
     const bool is_election_due = q->now_us - calm_since_us >=
                                  trace_model_options(q->model, leader)->election_timeout.low;
     const bool others_are_quorum =
-        !wait_lacking_quorum(q, leader, q->running & ~sim_one(leader), /*to_commit=*/false);
+        !wait_lacking_quorum(q, leader, q->running & ~sim_one(leader));
     if (is_election_due && others_are_quorum)
         wait_for_election(q, q->all & ~sim_one(leader));
 }
@@ -302,6 +302,18 @@ bool wait_explain_outsider(inquiry *q, sim_id id)
     return true;
 }
 
+/* A node that may not campaign, such as a learner, only forgets its leader at a timeout. */
+static void say_forgotten_leader(inquiry *q, sim_id id)
+{
+    const trace_event *timer = q->servers[id].latest[SIM_EVENT_TIMER];
+    const trace_elector *own = wait_elector(q, id);
+    if (q->t->foreign || *wait_node(q, id)->leader || own->campaigns || !own->heard ||
+        wait_seq(timer) < own->heard->seq || timer->as->timer.timer != SIM_TIMER_ELECTION)
+        return;
+    wait_say(q, WAIT_SUBJECT, "%s has heard no leader since its timer fired (%s)",
+             wait_name(q, id), wait_moment(q, timer));
+}
+
 void wait_for_contact(inquiry *q, sim_id id)
 {
     if (q->is_about_election && wait_elector(q, id)->campaigns)
@@ -320,6 +332,8 @@ void wait_for_contact(inquiry *q, sim_id id)
                  wait_name(q, id), wait_place(q, trace_fault_origin(down)));
     if (wait_explain_outsider(q, id))
         return;
+    if (!has_heard_none_since_restart)
+        say_forgotten_leader(q, id);
     const bool is_hindered = wait_for_calls(q, q->leader, sim_one(id));
     if (is_hindered || wait_id(q, wait_node(q, id)->leader) == q->leader)
         return;

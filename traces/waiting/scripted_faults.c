@@ -257,8 +257,7 @@ static bool is_worth_naming(inquiry *q, const trace_fault_span *f, bool expects_
     const effects seen = effects_of(q, f);
     if (cites_other_fault) /* then only one that has not acted at all */
         return dormant_words(q, f, seen) != NULL;
-    const bool has_nothing_else_to_say = q->sentences_n == 0;
-    return has_nothing_else_to_say || falls_short(q, f, seen);
+    return falls_short(q, f, seen);
 }
 
 void wait_say_scripted_faults(inquiry *q, bool expects_effect)
