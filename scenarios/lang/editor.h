@@ -149,6 +149,9 @@ typedef struct scenario_edit { /* plain data */
  * Returns NULL if they have a mistake.  The caller frees the result. */
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine);
+/* The same, but it is parsed and judged like a file that the user has edited. */
+scenario *scenario_edited_strictly(const scenario *s, const scenario_edit *edits, size_t n,
+                                   const sim_engine *engine);
 /* An edited scenario asks about some line.  After this, a lost write at its end fails it too.
  */
 void scenario_judge_lost_writes(scenario *edited);

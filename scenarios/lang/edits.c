@@ -95,21 +95,25 @@ static bool read_edited(void *self, const char *from, const char *path, const ch
     return false;
 }
 
+typedef enum purpose { FOR_ONE_LINE, FOR_WHOLE_RUN, FOR_PARTS } purpose;
+
 static scenario *parse_edited(const scenario *s, const scenario_edit *edits, size_t n,
-                              const sim_engine *engine, bool reports_parts)
+                              const sim_engine *engine, purpose what_for)
 {
+    const bool reports_parts = what_for == FOR_PARTS;
     assert(engine && (edits || !n));
     edits = edits ? edits : &no_edit;
     edited_files files = {.original = s};
     for (uint32_t i = 0; i < s->files_n; i++)
         write_edited_file(s, i, edits, n, &files.texts[i]);
-    scenario_diagnostics mistakes = {.is_lenient = true};
     const scenario_loader loader = {.read = read_edited, .self = &files};
+    scenario_diagnostics mistakes = {.is_lenient = what_for != FOR_WHOLE_RUN};
     lang_parser *p =
         lang_parser_new(s->files[0].path, files.texts[0].at, files.texts[0].len, &mistakes);
     p->loader = &loader;
     p->s->config.engine = engine;
-    p->is_edited = p->s->is_edited = true;
+    p->is_edited = true;
+    p->s->is_edited = what_for != FOR_WHOLE_RUN;
     p->reports_parts = reports_parts;
     scenario *edited = lang_parse_all(p, s->combination);
     if (mistakes.errors && !reports_parts) {
@@ -125,12 +129,18 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine)
 {
-    return parse_edited(s, edits, n, engine, false);
+    return parse_edited(s, edits, n, engine, FOR_ONE_LINE);
+}
+
+scenario *scenario_edited_strictly(const scenario *s, const scenario_edit *edits, size_t n,
+                                   const sim_engine *engine)
+{
+    return parse_edited(s, edits, n, engine, FOR_WHOLE_RUN);
 }
 
 scenario *lang_parse_with_parts(const scenario *s)
 {
-    return parse_edited(s, NULL, 0, s->config.engine, true);
+    return parse_edited(s, NULL, 0, s->config.engine, FOR_PARTS);
 }
 
 void scenario_judge_lost_writes(scenario *edited)

@@ -84,7 +84,7 @@ static uint64_t find_reason(const scenario *s, const scenario_overrides *over, b
 {
     memset(out, 0, sizeof *out);
     if (reruns)
-        rerun_find(s, over, EVENTS_MAX, &out->reruns);
+        rerun_find_causes(s, over, EVENTS_MAX, &out->reruns);
     const uint64_t events = events_of(s, out->reruns.cost);
     return blames_engine(&out->reruns) ? events : events + outline_waiting(s, over, out);
 }

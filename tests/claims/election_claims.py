@@ -742,7 +742,9 @@ def campaigns_fail(c, count, is_limited):
     )
 
 
-@reason("heard no leader since a timeout", r"<n> has heard no leader since its timer fired \(<at>\)")
+@reason(
+    "heard no leader since a timeout", r"<n> has heard no leader since its timer fired \(<at>\)"
+)
 def unheard_since_timeout(c, node, at):
     timer = c.find("timer", node, timer="election")[-1]
     return at.has(timer) and not any(

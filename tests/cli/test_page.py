@@ -500,8 +500,8 @@ def test_debugger_commands_are_about_the_run_that_is_shown(t):
 
 @pytest.mark.slow
 def test_a_failed_line_says_what_would_make_it_hold(t):
-    b = playground(t, "cluster 3\nelect n1\ncrash n1\nexpect n1 leader\n")
-    change = "without line 4: crash n1"  # after the title
+    b = playground(t, "cluster 3\nelect n1\ncrash n1\nexpect n2 leader\n")
+    change = "with `elect n2` before line 5"  # after the title
     b.wait("!$('changes').hidden")
     check(b.value("$('changes_text').textContent") == change, "in the stored run")
     b.value("$('text').value = 'cluster 3\\ntimeout n1\\nexpect n1 leader\\n'; run()")

@@ -10,7 +10,9 @@ from own_files_store import CRASHES_IN_AN_APPEND, ENGINE, TRACE, VOTES_TWICE, WR
 
 RESTARTS = WRITES + "crash n2\nrestart n2\nsettle\n"
 CRASHES_IN_A_SYNC = "cluster 3\nhold disk n1\ntimeout n1\ncrash n1\nrestart n1\n"
-REPLACES = WRITES + """isolate n1
+REPLACES = (
+    WRITES
+    + """isolate n1
 propose n1 "add 2"
 elect n2
 heal
@@ -18,6 +20,7 @@ converge
 crash n1
 restart n1
 """
+)
 
 
 def test_the_report_says_what_the_manual_shows(t):
@@ -28,13 +31,17 @@ def test_the_report_says_what_the_manual_shows(t):
     assert re.search(".*".join(map(re.escape, words(shown).split("…"))), words(r.out)), r.story()
 
 
-@pytest.mark.parametrize("bug, script, sentence", [
-    ("late_sync", CRASHES_IN_AN_APPEND, "Entry 3 was lost in the restart"),
-    ("early_rename", CRASHES_IN_A_SYNC, "the state file is too short"),
-    ("off_by_one", REPLACES, "n1 restarted with another log than it had"),
-    ("torn_kept", CRASHES_IN_AN_APPEND, "n2 restarted with another log than it had"),
-    ("vote_forgotten", VOTES_TWICE, "It loads term 1, no vote"),
-], ids=lambda value: value.split()[0])
+@pytest.mark.parametrize(
+    "bug, script, sentence",
+    [
+        ("late_sync", CRASHES_IN_AN_APPEND, "Entry 3 was lost in the restart"),
+        ("early_rename", CRASHES_IN_A_SYNC, "the state file is too short"),
+        ("off_by_one", REPLACES, "n1 restarted with another log than it had"),
+        ("torn_kept", CRASHES_IN_AN_APPEND, "n2 restarted with another log than it had"),
+        ("vote_forgotten", VOTES_TWICE, "It loads term 1, no vote"),
+    ],
+    ids=lambda value: value.split()[0],
+)
 def test_a_planted_bug_is_a_finding_and_the_correct_library_passes(t, bug, script, sentence):
     r = run(t, script, "--seeds", "1..6", bug=bug)
     assert r.code == 1 and sentence in words(r.out), r.story()
@@ -55,14 +62,17 @@ def test_another_log_is_told_with_what_was_confirmed_loaded_and_unsynced(t):
     section = words(r.expect(1, out="another log than it had").out.split("restart changed")[1])
     assert re.search(
         r"It had confirmed its log up to index 2 to n1 \(E\d+\)\. It loads another log, which ends "
-        r'at 3@\d+\. Its file "log" was unsynced since E\d+ \(line \d+\)', section), section
+        r'at 3@\d+\. Its file "log" was unsynced since E\d+ \(line \d+\)',
+        section,
+    ), section
 
 
 @pytest.mark.parametrize("node", ["n1", "n2"])
 def test_a_restore_gives_up_nothing_that_the_backup_has(t, node):
     script = WRITES + f"backup {node} as b\ncrash all\nrestart all from b accepting loss\n"
     run(t, script, bug="last_forgotten").expect(
-        1, out=["Committed stays", "had confirmed its log up to index 2"], not_out="No fault")
+        1, out=["Committed stays", "had confirmed its log up to index 2"], not_out="No fault"
+    )
     run(t, script).expect(0, out="1 passed")
 
 
@@ -86,7 +96,7 @@ def test_the_debugger_goes_back_over_a_restart_and_branches(t):
 
 def test_a_rerun_gets_folders_of_its_own(t):
     run(t, WRITES + "crash n2\nrestart n2 wiped\nexpect n2 last 2\n").expect(
-        1, out=["What would make it hold", "restart n2"]
+        1, out=["What would make it hold", "with `converge`"]
     )
 
 
@@ -122,7 +132,7 @@ def test_an_error_that_never_arrives_is_named(t, options, later):
 
 
 def test_every_order_with_a_crash_finds_the_missing_sync(t):
-    script = 'cluster 2\nelect n1\nsettle\n'
+    script = "cluster 2\nelect n1\nsettle\n"
     options = "--every-order", "--crashes", "1"
     run(t, script, *options, bug="no_sync").expect(1, out="Committed stays")
     run(t, script, *options).expect(0)

@@ -14,15 +14,18 @@ def events(t, *kinds):
     return [(e["at_us"], e["kind"], e["node"]) for e in events_of(t, *kinds)]
 
 
-@pytest.mark.parametrize(("lines", "asked"), [
-    (f"{LOAD}; advance 30ms", "n1 n1 n1"),
-    (f"{LOAD}; settle; advance 0ms", ""),
-    (f"{LOAD} to n2 n3; crash n3; advance 11ms", "n2 n3 n2 n3"),
-    (f"{LOAD}; advance 5ms; load off; advance 50ms", "n1"),
-    (f"{LOAD}; advance 5ms; {LOAD} to n2; advance 10ms", "n1 n2"),
-    (f"{LOAD}; crash n1; advance 50ms", ""),
-    (f"{LOAD}; isolate n1; elect n2; never n3 leader within 10ms", "n2"),
-])
+@pytest.mark.parametrize(
+    ("lines", "asked"),
+    [
+        (f"{LOAD}; advance 30ms", "n1 n1 n1"),
+        (f"{LOAD}; settle; advance 0ms", ""),
+        (f"{LOAD} to n2 n3; crash n3; advance 11ms", "n2 n3 n2 n3"),
+        (f"{LOAD}; advance 5ms; load off; advance 50ms", "n1"),
+        (f"{LOAD}; advance 5ms; {LOAD} to n2; advance 10ms", "n1 n2"),
+        (f"{LOAD}; crash n1; advance 50ms", ""),
+        (f"{LOAD}; isolate n1; elect n2; never n3 leader within 10ms", "n2"),
+    ],
+)
 def test_who_gets_the_writes(t, lines, asked):
     run(t, f"cluster 3; elect n1; {lines}").expect(0)
     assert [node for _, _, node in events(t, "request")] == asked.split()
@@ -36,22 +39,28 @@ def test_two_waits_give_the_events_of_one(t):
     t.wavetank("replay", "out/json/x.trace.jsonl").expect(0, out="the same again")
 
 
-@pytest.mark.parametrize("script", [
-    "cluster load outage elections; elect outage; expect outage leader and elections follower",
-    "cluster 3; define load; elect n1; end; load; expect n1 leader",
-    'cluster 1; elect n1; propose n1 "add 1" as outage; expect outage ok',
-    'cluster 3; elect n1; let elections = leader; request load "add 1"; expect elections term 1',
-])
+@pytest.mark.parametrize(
+    "script",
+    [
+        "cluster load outage elections; elect outage; expect outage leader and elections follower",
+        "cluster 3; define load; elect n1; end; load; expect n1 leader",
+        'cluster 1; elect n1; propose n1 "add 1" as outage; expect outage ok',
+        'cluster 3; elect n1; let elections = leader; request load "add 1"; expect elections term 1',
+    ],
+)
 def test_the_new_words_are_still_names(t, script):
     run(t, script).expect(0)
 
 
-@pytest.mark.parametrize(("line", "said"), [
-    ("expect outage at most 1s", "needs a 'load'"),
-    (f"{LOAD}; expect outage 1s", "'at most' or 'at least'"),
-    ('load "add 1" every 0ms', "longer than 0"),
-    ('load "add 1"', "every"),
-])
+@pytest.mark.parametrize(
+    ("line", "said"),
+    [
+        ("expect outage at most 1s", "needs a 'load'"),
+        (f"{LOAD}; expect outage 1s", "'at most' or 'at least'"),
+        ('load "add 1" every 0ms', "longer than 0"),
+        ('load "add 1"', "every"),
+    ],
+)
 def test_mistakes(t, line, said):
     run(t, f"cluster 3; {line}").expect(2, err=said)
 
@@ -88,8 +97,11 @@ def test_a_report_cites_the_load_for_its_writes(t, target):
 
 
 def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
-    result = run(t, f"cluster 3; elect n1; isolate n3; heal; {LOAD}; crash n1; restart n1; "
-                    "advance 50ms; expect outage at most 20ms")
+    result = run(
+        t,
+        f"cluster 3; elect n1; isolate n3; heal; {LOAD}; crash n1; restart n1; "
+        "advance 50ms; expect outage at most 20ms",
+    )
     result.expect(1, out="no node leads: n1 crashed (line 6)", not_out="line 3")
 
 
@@ -97,7 +109,8 @@ def test_an_outage_is_not_blamed_on_a_fault_that_ended_before_it(t):
 def test_an_outage_outlasts_a_change_of_the_load(t, between, length):
     script = f'cluster 3; crash all; {LOAD}; advance 100ms; {between}load "add 2" every 7ms'
     run(t, f"{script}; advance 100ms; expect outage at least 1s").expect(
-        1, out=f"found outage {length},")
+        1, out=f"found outage {length},"
+    )
 
 
 def test_the_times_of_an_election_say_from_when_they_count(t):
@@ -110,7 +123,7 @@ def test_the_times_of_an_election_say_from_when_they_count(t):
 @pytest.mark.parametrize("bound", ["outage at most 100ms", "elections at most 0"])
 def test_a_repair_may_shorten_a_fault_but_not_the_measurement(t, bound):
     script = f"cluster 3; preset elected n1; {LOAD}; isolate n1; advance 600ms"
-    run(t, f"{script}; expect {bound}").expect(1, out="without line 4", not_out="in place of")
+    run(t, f"{script}; expect {bound}").expect(1, not_out=["without line", "in place of"])
     run(t, f"{script}; heal; advance 1s; expect {bound}").expect(1, out="in place of line 5")
 
 

@@ -288,8 +288,8 @@ def test_a_bound_without_an_outage_leads_to_the_slowest_write(t):
 @pytest.mark.slow
 def test_the_report_leads_to_the_outage_and_keeps_the_fault_first(t):
     out = t.wavetank("run", write(t, f"{RETURN}; expect unserved_writes at most 3%")).expect(1).out
-    assert out.index("option pre_vote on") < out.index("without line 5")
-    assert "Not all changes" not in out and "load off" not in out and "of line 8" not in out
+    assert "option pre_vote on" in out and "without line" not in out
+    assert "load off" not in out and "of line 8" not in out
     event = json.loads(t.lines(TRACE)[int(re.search(r"--at (\d+)", out)[1])])
     assert (event["kind"], event["from"]) == ("role", "leader")
 
@@ -354,12 +354,6 @@ def test_a_trace_of_an_earlier_release_has_its_outages(t, name):
     t.wavetank("replay", "--step", "--at", event, path, stdin=":why\n").expect(0, out="won term")
 
 
-@pytest.mark.slow
-def test_a_report_says_that_the_search_for_repairs_ended_early(t):
-    script = "cluster 5; elect n1; advance 4min; crash n1; expect leader"
-    t.wavetank("run", "--no-trace", write(t, script)).expect(1, out="Not all changes were tried")
-
-
 SAMPLE = Path(__file__).with_name("outages.txt").read_text().splitlines()
 
 
@@ -377,7 +371,9 @@ def test_the_story_cites_the_line_that_causes_the_outage(t, row):
 
 
 def test_a_named_load_is_still_on_after_another_has_ended(t):
-    script = ('cluster 3; elect n1; load ann "add 1" every 10ms; load bob "add 1" every 10ms; '
-              "link n1 -> n3 latency 50ms; advance 100ms; load bob off; "
-              "await all applied equal within 200ms")
+    script = (
+        'cluster 3; elect n1; load ann "add 1" every 10ms; load bob "add 1" every 10ms; '
+        "link n1 -> n3 latency 50ms; advance 100ms; load bob off; "
+        "await all applied equal within 200ms"
+    )
     t.wavetank("run", write(t, script)).expect(1, out="(line 3) is still on")

@@ -116,7 +116,7 @@ def test_a_fault_that_failed_an_earlier_request_is_named_once(t):
 def test_advice_that_a_rerun_refutes_is_not_given(t):
     begin = 'cluster 5; elect n1; propose n1 "add 1"; '
     out = report(t, begin + "expect n1 last 2@1 and n2 last 2@2 and n3 last 2@3")
-    assert "try `" not in out and "neither `settle` nor more time was enough" in out
+    assert "try `" not in out and "What would make it hold" not in out
     assert out.count("Why it failed") == 1
     out = report(t, begin + "expect n2 commit 2")
     assert "try `settle`" not in out and "with `converge`" in out

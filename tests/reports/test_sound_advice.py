@@ -7,7 +7,7 @@ from path_reasons import engine_options
 def repairs(t, script, *options):
     path = t.write("x.scenario", script.replace("; ", "\n") + "\n")
     out = t.wavetank("run", *options, path).expect(1).out
-    return out.split("What would make it hold\n")[1].split("\n\n")[0]
+    return out.partition("What would make it hold\n")[2].split("\n\n")[0]
 
 
 @pytest.mark.slow

@@ -29,11 +29,6 @@ def test_the_report_has_the_same_reason(t, name):
     assert told in t.wavetank("run", "x.scenario").expect(1).out
 
 
-def test_what_only_reruns_know_follows_the_reason(t):
-    path = write(t, "cluster 3; elect n1; propose n1 \"add 1\"; expect n3 last 2@2")
-    t.wavetank("run", path).expect(1, out="neither `settle` nor more time was enough")
-
-
 def test_failed_elections_come_first_if_they_take_the_time(t):
     told = reason_lines(t, CASES["hidden elections"][0])
     assert re.search(r"line (\d+)", told)[1] == "7", told

@@ -35,7 +35,7 @@ FIRST = {
     "a patient client": (
         f"cluster 5; preset elected n1; {SHOP} timeout 3s; advance 300ms; pause n1; advance 2s; "
         "resume n1; advance 300ms; expect outage of shop at most 1s",
-        ["timeout [235]00ms` in place of line 3$", "without line 5"],
+        ["timeout [235]00ms` in place of line 3$"],
     ),
     "only the client of the bound": (
         f'cluster 3; preset elected n1; load bob "add 1" every 100ms; {SHOP} timeout 3s; '

@@ -20,8 +20,6 @@ def run(t, script, *options):
 @pytest.mark.parametrize(
     ("bound", "other_part"),
     [
-        ("elections at most 0", "not n1 crashed"),
-        ("elections at most 0", "n1 term at least 1"),
         ("outage at most 150ms", "elections at least 0"),
         ("outage at most 150ms", "outage at least 1ms"),
     ],

@@ -1,4 +1,4 @@
-"""A repair keeps the story: a missing step comes first, then an argument, and a removal last."""
+"""A repair keeps the story: it adds a missing step or changes an argument, and deletes no fault."""
 
 import pytest
 from harness import Case
@@ -85,11 +85,7 @@ FIRST = {
     ),
     "a backup": (
         BACKED_UP + "restart n3 from monday\nexpect n3 last 2\n",
-        "with `restart n3` in place of line 9",
-    ),
-    "a wiped disk and an option": (
-        BACKED_UP + "restart n3 wiped with pre_vote on\nexpect n3 last 2\n",
-        "with `restart n3 with pre_vote on` in place of line 9",
+        "with `heal n3` before line 10, and with `converge` before line 10",
     ),
     "a learner that is to vote": (
         "cluster 3\nspare n4\nelect n1\nadd n4 learner\nconverge\nexpect n1 config n1 n2 n3 n4\n",
@@ -112,8 +108,7 @@ def test_the_first_change(t: Case, name: str) -> None:
     text, wanted = FIRST[name]
     found = [change for change in changes(t, text) if not change.startswith("with seed")]
     assert found[:1] == [wanted]
-    removals = [change.startswith("without line") for change in found]
-    assert removals == sorted(removals)
+    assert not [change for change in found if change.startswith("without line")]
 
 
 @pytest.mark.parametrize("delay", ["link all <-> all latency 400ms", "disk all slow 400ms"])
@@ -130,7 +125,7 @@ def test_a_wait_for_a_leader_excludes_the_one_that_is_cut_off(t: Case) -> None:
 
 def test_one_repair_does_not_hide_another_of_its_rank(t: Case) -> None:
     wiped = LED + f"{WRITE}converge\ncrash n3\ncrash n1\nrestart n3 wiped\nelect n3\n"
-    assert "with `restart n3` in place of line 7" in changes(t, wiped)
+    assert changes(t, wiped) == ["with `elect n2` in place of line 8"]
     cut_off = f'{LED}isolate n1\npropose leader "add 1" as w\nawait w ok within 1s\n'
     assert "with `await leader other than n1 within 2s` before line 4" in changes(t, cut_off)
 
@@ -138,7 +133,6 @@ def test_one_repair_does_not_hide_another_of_its_rank(t: Case) -> None:
 def test_a_fault_is_not_ended_before_it_has_done_anything(t: Case) -> None:
     assert changes(t, f"{LED}isolate n1\n{WRITE}{DONE}") == [
         "with `heal n1` before line 6, and with `converge` before line 6",
-        "without line 3: isolate n1",
     ]
 
 
@@ -165,29 +159,26 @@ def test_a_repair_leaves_down_what_a_recovery_has_forced_out(t: Case) -> None:
     assert changes(t, text) == ["with `restart n4` before line 11"]
 
 
-def test_a_repair_says_that_it_brings_back_such_a_node(t: Case) -> None:
-    text = FORCED + "isolate n2\nexpect n1 up\n"
-    assert changes(t, text)[-1].endswith(" (but that brings back n1, which was forced out)")
+def test_no_repair_brings_back_such_a_node(t: Case) -> None:
+    assert not changes(t, FORCED + "isolate n2\nexpect n1 up\n")
 
 
-@pytest.mark.parametrize("rest, harm", [
-    ("", " (but then Committed stays is violated)"),
-    ("restart n1 n2\n", " (but then Election Safety is violated)"),
-    ("expect n1 up\nadvance 1s\ncrash n3\n", " (but then Leader Completeness is violated)"),
-    ("crash n3\nrestart n1 n2\n", ""),
-    ("crash n3\nrestart n1 n2\nadvance 9000s\n", " (not checked for later violations)"),
+@pytest.mark.parametrize("rest, passes", [
+    ("restart n1 n2\nadvance 1s\n", False),
+    ("expect n1 up\n", False),
+    ("crash n3\nrestart n1 n2\n", True),
+    ("crash n3\nrestart n1 n2\nadvance 60s\n", True),
 ])  # fmt: skip
-def test_a_repair_says_what_follows_it(t: Case, rest: str, harm: str) -> None:
+def test_a_repair_is_offered_only_if_the_rest_passes(t: Case, rest: str, passes: bool) -> None:
     """n3 lacks a write, and leads once its timer fires."""
     text = f"{LED}isolate n3\n{WRITE}settle\ncrash all\nrestart n3 forcing config n3\npause n3\n"
-    found = changes(t, f"{text}note \"it is frozen\"\nexpect n3 up\n{rest}")
-    assert f"with `resume n3` before line 10{harm}" in found
+    found = changes(t, f'{text}note "it is frozen"\nexpect n3 up\n{rest}')
+    assert found == ["with `resume n3` before line 10"] * passes
 
 
-def test_a_repair_says_that_a_write_is_lost_at_the_end(t: Case) -> None:
-    text = f"{LED}{WRITE}settle\npause n3\nnote \"frozen\"\nexpect n3 up\n"
-    found = changes(t, f"{text}crash all\nrestart n1 n2 n3 wiped\ncrash all\n")
-    assert "with `resume n3` before line 7 (but then Committed stays is violated)" in found
+def test_no_repair_is_offered_if_a_write_is_lost_at_the_end(t: Case) -> None:
+    text = f'{LED}{WRITE}settle\npause n3\nnote "frozen"\nexpect n3 up\n'
+    assert not changes(t, f"{text}crash all\nrestart n1 n2 n3 wiped\ncrash all\n")
 
 
 def shrunk(t: Case, text: str) -> tuple[str, str]:

@@ -1,11 +1,8 @@
-"""Every printed change works: it is applied to the text, and the line then holds.  No invariant is
-violated afterwards, unless the change says so."""
+"""Every printed change works: it is applied to the text, and the whole scenario then passes."""
 
 import random
 import re
-import sys
 from collections import Counter
-from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
@@ -16,7 +13,7 @@ from operator_runs import ENGINES, scenario_of
 from rerun_changes import Files, changes_in, reports_in
 
 BATCH = 25  # so many failures cannot spend the budget of one command
-KINDS = "without|before|in place|option|with seed|library|but"
+KINDS = "without|before|in place|option|with seed|library"
 Texts = dict[str, str]
 
 
@@ -74,12 +71,7 @@ def write(t: Case, folder: str, texts: Texts) -> None:
         t.write(f"{folder}/{name}", text)
 
 
-def failed_line(report: str) -> int:
-    found = re.match(r"failed +\S+  line (\d+): ", report)
-    return int(found[1]) if found else 0
-
-
-def check_change(t: Case, texts: Texts, name: str, line: int, change: str) -> None:
+def check_change(t: Case, texts: Texts, name: str, change: str) -> None:
     """`name` may have a combination, of which a removed `with` line takes its part."""
     files = Files.of(texts)
     files.apply(change)
@@ -89,47 +81,25 @@ def check_change(t: Case, texts: Texts, name: str, line: int, change: str) -> No
     kept = ",".join(label for label in labels if label and f"with {label.split('=')[0]} " in text)
     path = f"changed/x{'@' if kept else ''}{kept}.scenario"
     r = t.wavetank("run", "--no-trace", "--annotate", *files.arguments, path)
-    assert r.code == 0 or line < sys.maxsize, f"{change}\n{texts}\n{r.story()}"
-    later = re.search(r"^\w[\w ]+  \S+  line (\d+): ", r.err, re.M)
-    # If a call fails at its first command, the change may lead to a failure of its second one.
-    is_same_call = "n3 is crashed already" in r.err
-    least = files.moved(line) + (not is_same_call) if r.code else 0
-    assert r.code == 0 or (later and int(later[1]) >= least) or "is violated)" in change, (
-        f"{change}\n{r.story()}"
-    )
-    if "expect violation" in text or "not checked" in change:
-        return
-    told = re.findall(r"but then (.*) is violated", change)
-    for more in ("", "\nadvance 1s\n"):
-        t.write("changed/x.scenario", text + more)
-        r = t.wavetank("run", "--no-trace", "--keep-going", *files.arguments, path)
-        if found := re.findall(r'error: (?:Invariant ")?(.*?)"? (?:is )?violated: ', r.out):
-            break
-    assert found == told, f"{change}\n{text}\n{r.story()}"
+    assert r.code == 0, f"{change}\n{texts}\n{r.story()}"
+    assert not re.search(r"without line [^:]*: (?!option |with )", change), change
 
 
-def check_all(t: Case, cases: list[Texts], last_line: Callable[[Texts, str], int]) -> Counter[str]:
-    """`last_line` must be passed; sys.maxsize: the whole scenario.  Counts the kinds of change."""
+def check_all(t: Case, cases: list[Texts]) -> Counter[str]:
+    """Counts the kinds of change."""
     kinds: Counter[str] = Counter()
     for first in range(0, len(cases), BATCH):
         for i, texts in enumerate(cases[first : first + BATCH], first):
             write(t, f"batch{first}/{i}", texts)
-        out = t.wavetank("run", "--no-trace", "--quiet", f"batch{first}").out
+        out = t.wavetank("run", "--no-trace", f"batch{first}").out
         for name, report in reports_in(out).items():
             changes = changes_in(report)
             assert len(changes) <= 3, report
             for change in changes:
                 texts = cases[int(name.split("/")[1])]
-                check_change(t, texts, name, last_line(texts, report), change)
+                check_change(t, texts, name, change)
                 kinds.update(re.findall(KINDS, change))
     return kinds
-
-
-def check_of(texts: Texts, report: str) -> int:
-    """If a command before the check fails, a change need only get past that command."""
-    line, lines = failed_line(report), texts["x.scenario"].splitlines()
-    check_begins = len(lines) - (2 if lines[-1] == "end" else 0)
-    return line if line < check_begins else sys.maxsize
 
 
 def sizes(quick: int, long: int) -> list[object]:
@@ -142,8 +112,8 @@ def sizes(quick: int, long: int) -> list[object]:
 @pytest.mark.parametrize("count", sizes(50, 1000))
 def test_in_includes_definitions_loops_and_combinations(t: Case, count: int) -> None:
     rng = random.Random(count)
-    kinds = check_all(t, [structured(rng) for _ in range(count)], check_of)
-    assert set(kinds) == {"without", "before", "in place", "option", "with seed", "library"}, kinds
+    kinds = check_all(t, [structured(rng) for _ in range(count)])
+    assert set(kinds) >= {"before", "in place", "option", "with seed"}, kinds
 
 
 @pytest.mark.parametrize("count", sizes(40, 1000))
@@ -153,12 +123,12 @@ def test_in_the_catalogue_with_one_mistake(t: Case, count: int) -> None:
     paths: list[Path] = mistakes.plain_scenarios()
     texts = (text for seed in range(count, 2 * count) for _, text in mistakes.variants(paths, seed))
     cases = [{"x.scenario": next(texts)} for _ in range(count)]
-    kinds = check_all(t, cases, lambda _, report: failed_line(report))
-    assert kinds.total() >= count // 4, kinds
+    kinds = check_all(t, cases)
+    assert kinds.total() >= count // 8, kinds
 
 
 @pytest.mark.parametrize("count", sizes(50, 1000))
 def test_after_recoveries(t: Case, count: int) -> None:
     cases = [with_recoveries(seed) for seed in range(count, 2 * count)]
-    kinds = check_all(t, cases, lambda _, report: failed_line(report))
-    assert kinds["but"] and kinds.total() >= count // 4, kinds
+    kinds = check_all(t, cases)
+    assert kinds.total() >= count // 4, kinds

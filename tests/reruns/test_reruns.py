@@ -39,23 +39,10 @@ def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) 
     t.wavetank("run", "wrong.scenario").expect(1, not_out=HEADING)
 
 
-def test_at_most_three_changes(t: Case) -> None:
-    text = "cluster 7\nelect n1\ncrash n4\ncrash n5\ncrash n6\ncrash n7\n"
-    text += 'propose n1 "add 1" as w\nsettle\nexpect w ok\n'
-    assert changes(t, text) == [
-        "with `restart n7` before line 8", "without line 6: crash n7", "without line 5: crash n6"
-    ]  # fmt: skip
-
-
-@pytest.mark.slow
-def test_lines_of_includes_and_calls_are_cited(t: Case) -> None:
-    t.write("lib/faults.inc", "define lose n\n  isolate $n\nend\ndefine wait_without n\n"
-            "  lose $n\n  advance 2s\n  heal\nend\n")  # fmt: skip
-    start = 'include "lib/faults.inc"\ncluster 3\nelect n1\n'
-    end = "advance 1s\nexpect n1 leader term 1\n"
-    assert changes(t, f"{start}lose n3\nadvance 2s\nheal\n{end}")[1] == "without line 4: lose n3"
-    wanted = "without line 5 of lib/faults.inc: lose $n"
-    assert changes(t, f"{start}wait_without n3\n{end}")[1] == wanted
+def test_a_wait_comes_first_and_the_end_of_a_fault_last(t: Case) -> None:
+    text = 'cluster 3\nelect n1\ndisk n2 n3 slow 2s\nadvance 1ms\npropose n1 "add 1" as w\n'
+    wait, _, end = changes(t, text + "await w ok within 1s\n")
+    assert wait.startswith("with `await w ok within 3s`") and end.startswith("with `disk n2 n3 ok`")
 
 
 def test_a_guard_from_the_command_line_can_be_turned_off(t: Case) -> None:
@@ -65,16 +52,15 @@ def test_a_guard_from_the_command_line_can_be_turned_off(t: Case) -> None:
 
 def test_options_of_the_command_line_count(t: Case) -> None:
     found = changes(t, NEVER_DEPOSED, "--option", "check_quorum=on")
-    assert found == ["without `--option check_quorum=on`", "without line 3: isolate n1"]
+    assert found == ["without `--option check_quorum=on`"]
     assert not changes(t, DEAF_LEADER, "--option", "check_quorum=off")
 
 
 def test_a_users_text_stays_plain(t: Case) -> None:
-    t.write("a\x1b]0;b/link.inc", "define lose\n  isolate n3\n  advance 2s\nend\n")
-    text = DISRUPTION.replace("isolate n3\nadvance 2s", "lose") + 'include "link.inc"\n'
-    t.write("a\x1b]0;b/x.scenario", text)
+    t.write("a\x1b]0;b/link.inc", 'define write\n  propose n1 "add 1" as w\n  expect w ok\nend\n')
+    t.write("a\x1b]0;b/x.scenario", 'include "link.inc"\ncluster 3\nelect n1\nwrite\n')
     found = changes_in(t.wavetank("run", "--no-trace", "a\x1b]0;b/x.scenario").expect(1).out)
-    assert found[1] == r"without line 2 of a\x1b]0;b/link.inc: isolate n3"
+    assert found == [r"with `settle` before line 3 of a\x1b]0;b/link.inc"]
 
 
 # ---- luck ----------------------------------------------------------------------------------------
@@ -89,7 +75,7 @@ def test_a_winner_by_luck_points_to_let(t: Case) -> None:
 
 def test_a_time_by_luck_does_not_point_to_let(t: Case) -> None:
     t.write("x.scenario", "cluster 3\nawait leader within 190ms\n")
-    seed, wait = changes_in(t.wavetank("run", "--seeds", "1..20", "x.scenario").expect(1).out)
+    wait, seed = changes_in(t.wavetank("run", "--seeds", "1..20", "x.scenario").expect(1).out)
     assert seed.endswith(": the result depends on the seed"), seed
     assert wait == "with `await leader within 570ms` in place of line 2: it holds after 237ms"
 
@@ -137,8 +123,8 @@ def test_no_edit_hides_a_planted_bug(t: Case) -> None:
 def test_reruns_add_nothing_to_the_trace_or_the_engine_log(t: Case) -> None:
     engine = python_library(t, "mine", "")
     assert changes(t, CUT_OFF, *engine, "--engine-log", "with.log") == [
-        "with `heal n3` before line 5", "without line 3: isolate n3"
-    ]  # fmt: skip
+        "with `heal n3` before line 5"
+    ]
     trace = t.read("out/json/x.trace.jsonl")
     t.wavetank("run", *engine, "--engine-log", "without.log", "--annotate", "x.scenario").expect(1)
     assert t.read("out/json/x.trace.jsonl") == trace
@@ -168,10 +154,22 @@ def test_a_rerun_that_crashes_or_hangs_does_not_cost_the_report(t: Case, deed: s
 
 
 @pytest.mark.slow
-@pytest.mark.long
-def test_a_long_scenario_gets_its_report_without_reruns(t: Case) -> None:
-    text = DISRUPTION.replace("advance 2s", "advance 2s\nrepeat 260000\n  expect n1 leader\nend")
-    assert not changes(t, text, "--no-trace")
+@pytest.mark.parametrize("seconds", [2, 60])
+def test_the_reruns_of_a_library_are_a_few_runs_or_few_events(t: Case, seconds: int) -> None:
+    """The library counts the messages that it receives, in all of its processes."""
+    t.wavetank("new", "--engine", "c", "mine").expect(0)
+    head = "void raft_receive(raft *r, const raft_message *m)\n{"
+    count = 'static int fd; fd = fd ? fd : open("calls", O_WRONLY | O_APPEND); write(fd, "x", 1);'
+    includes = "#include <fcntl.h>\n#include <unistd.h>\n"
+    t.write("mine/raft.c", includes + t.read("mine/raft.c").replace(head, head + count))
+    subprocess.run(["make", "-C", t.path("mine"), "CFLAGS=-O0"], check=True, capture_output=True)
+    t.write("x.scenario", f"cluster 3\nelect n1\nadvance {seconds}s\nexpect n1 term 9\n")
+    calls = []
+    for options in ["--annotate"], []:
+        t.write("calls", "")
+        t.wavetank("run", "--engine", "mine/mine.so", *options, "x.scenario").expect(1)
+        calls.append(len(t.read("calls")))
+    assert calls[0] < calls[1] <= max(4 * calls[0], calls[0] + 15000)
 
 
 @pytest.mark.slow
@@ -210,7 +208,7 @@ def test_the_debugger_shows_them_at_the_failure(t: Case, name: str) -> None:
 
 
 def test_the_debugger_reruns_the_stored_scenario_with_its_settings(t: Case) -> None:
-    wanted = changes(t, NEVER_DEPOSED + "note \"on\"\n", "-k", "--option", "check_quorum=on")
+    wanted = changes(t, NEVER_DEPOSED + 'note "on"\n', "-k", "--option", "check_quorum=on")
     t.write("x.scenario", "")
     assert changes_in(why(t, "f")) == wanted
 

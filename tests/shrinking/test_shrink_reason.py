@@ -23,9 +23,8 @@ def shrink(t: Case, text: str, *arguments: str) -> str:
 def test_a_leader_in_a_minority_stays_there(t: Case) -> None:
     assert UNVERIFIED not in shrink(t, MINORITY + "snapshot n3\nsettle\nexpect w ok\n")
     assert "snapshot" not in t.read(RESULT)
-    repair, change = changes_in(t.wavetank("run", RESULT).expect(1).out)
-    assert repair.startswith("with `heal`") and change.startswith("without line ")
-    assert ": partition " in change
+    [repair] = changes_in(t.wavetank("run", RESULT).expect(1).out)
+    assert repair.startswith("with `heal`") and "\n  partition " in t.read(RESULT)
 
 
 def kind_of(change: str) -> str:
@@ -34,7 +33,11 @@ def kind_of(change: str) -> str:
     return f"{change.split()[0]} {command.split()[0]}"
 
 
-@pytest.mark.parametrize("name", [name for name, (_, changes) in CASES.items() if changes])
+# The shrinker removes the lines after the failed one, and does not try `drop all`.
+NOT_KEPT = ("a later line chooses the wait", "messages outlive their sender")
+
+
+@pytest.mark.parametrize("name", [x for x in CASES if CASES[x][1] and x not in NOT_KEPT])
 @pytest.mark.slow
 def test_what_made_the_original_hold_still_does(t: Case, name: str) -> None:
     text, changes = CASES[name]
@@ -52,7 +55,7 @@ def test_luck_stays_luck(t: Case) -> None:
 @pytest.mark.slow
 def test_without_a_known_change_the_reasons_of_waiting_stay(t: Case) -> None:
     """Neither a majority nor more time is enough alone."""
-    text = MINORITY + "crash n3\ncrash n4\ncrash n5\nnote \"all is lost\"\nsettle\nexpect w ok\n"
+    text = MINORITY + 'crash n3\ncrash n4\ncrash n5\nnote "all is lost"\nsettle\nexpect w ok\n'
     assert UNVERIFIED in shrink(t, text)
     assert UNVERIFIED in t.read(RESULT)
     assert "all is lost" not in t.read(RESULT)

@@ -12,7 +12,7 @@ heal
 advance 1s
 expect n1 leader term 1
 """
-ITS_CHANGES = ["with `option pre_vote on`", "without line 3: isolate n3"]
+ITS_CHANGES = ["with `option pre_vote on`"]
 WRITE = 'cluster 3\nelect n1\npropose n1 "add 1" as w\n'
 DEAF_LEADER = "cluster 3\nelect n1\ncut n2 n3 -> n1\nawait leader other than n1 within 3s\n"
 NEVER_DEPOSED = "cluster 3\nelect n1\nisolate n1\nnever n1 follower within 1s\n"
@@ -30,7 +30,7 @@ CASES = {
     "a late commit": (WRITE + "settle\nexpect n2 commit 2\n", ["with `converge` before line 5"]),
     "a wait at an earlier line": (
         "cluster 3\nspare n4 n5\nelect n1\nadd n4 as a\nadd n5 as b\nsettle\nexpect b ok\n",
-        ["with `settle` before line 5", "without line 4: add n4 as a"],
+        ["with `settle` before line 5"],
     ),
     "a short await": (
         "cluster 3\n  await leader within 100ms  # too soon\n",
@@ -44,26 +44,23 @@ CASES = {
     ),
     "a fault with its repair": (
         WRITE + 'converge\ncrash n2\nrestart n2\nexpect n2 state "1"\n',
-        ["with `converge` before line 7",
-         "without line 5: crash n2, and without line 6: restart n2"],
+        ["with `converge` before line 7"],
     ),
     "a wiped disk": (
         WRITE + "converge\ncrash n2\nisolate n1\nrestart n2 wiped\nexpect n2 last 2@1\n",
-        ["with `restart n2` in place of line 7",
-         "without line 5: crash n2, and without line 7: restart n2 wiped"],
+        ["with `heal n1` before line 8, and with `converge` before line 8"],
     ),
     "elect": (
         "cluster 3\ncrash n3\nhold disk n2\nelect n1\n",
-        ["with `restart n3` before line 4", "without line 3: hold disk n2",
-         "without line 2: crash n3"],
+        ["with `restart n3` before line 4"],
     ),
     "converge": (
         "cluster 3\nelect n1\npause n1\nconverge\n",
-        ["with `await leader other than n1 within 2s` before line 4", "without line 3: pause n1"],
+        ["with `await leader other than n1 within 2s` before line 4"],
     ),
     "never": (
         "option check_quorum on\n" + NEVER_DEPOSED,
-        ["without line 1: option check_quorum on", "without line 4: isolate n1"],
+        ["without line 1: option check_quorum on"],
     ),
     "an option that is turned off": (
         "option check_quorum off\n" + DEAF_LEADER,
@@ -80,8 +77,13 @@ CASES = {
     "a line that fails again in a later round": (
         WRITE + "for i in 2 9\n  expect n1 commit $i\nend\n", []
     ),
-    "a later line may still fail": (
-        WRITE + "expect w ok\nexpect n1 term 7\n", ["with `settle` before line 4"]
+    "a later line must hold too": (WRITE + "expect w ok\nexpect n1 term 7\n", []),
+    "a later line chooses the wait": (
+        WRITE + "expect w ok\nexpect n2 commit 2\n", ["with `converge` before line 4"]
+    ),
+    "messages outlive their sender": (
+        WRITE + "crash n1\nawait leader within 5s\nsettle\nexpect w not committed\n",
+        ["with `drop all` before line 4", 'with `propose n2 "add 1" as w` in place of line 3'],
     ),
     "an earlier line must still hold": (
         "cluster 3\nelect n1\ncrash n1\nexpect no leader\nexpect n1 leader\n", []

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 HEADING = "What would make it hold"
 PLACE = r"line (\d+)(?: of (\S+?))?"
 CLUSTER = r"^\s*(with )?cluster "
-HARM = r" \((but then .*|but that brings back .*|not checked for later violations)\)$"
 
 
 def changes_in(report: str) -> list[str]:
@@ -44,7 +43,7 @@ class Files:
         return self.lines[path.rsplit("/", 1)[-1] if path else self.main]
 
     def apply(self, change: str) -> None:
-        change = re.sub(HARM, "", change).removesuffix(" (shown only for this seed)")
+        change = change.removesuffix(" (shown only for this seed)")
         change = re.sub(r": it holds after \S+$", "", change)
         first, *others = change.split(", and with ")
         for other in others:

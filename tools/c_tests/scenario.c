@@ -62,8 +62,7 @@ static void repeat_in_child(void *self, FILE *parent)
         return;
     rerun_result found;
     rerun_find(j->scenario, &j->options.over, RERUN_EVENTS_MAX, &found);
-    j->ran.trace->reruns =
-        found.has_failed_line || found.report.has_ended_early ? &found.report : NULL;
+    j->ran.trace->reruns = found.has_failed_line ? &found.report : NULL;
     report.len = beginning;
     c_test_report(&j->ran, path, &report);
     c_test_send(&report, parent);

@@ -1,12 +1,10 @@
 /* reruns.c - prints what reruns have found out about a failed line (see reruns.h):
  *
  *     What would make it hold
- *       without line 3: isolate n3 */
+ *       with `settle` before line 4 */
 #include "traces/model/reruns.h"
 
 #include <assert.h>
-
-static const char ended_early[] = "Not all changes were tried.";
 
 static bool passes_with_built_in_raft(const trace_reruns *reruns)
 {
@@ -39,11 +37,8 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
      * cuts the report at the first NUL (announce() in tools/wavetank/run/one.c). */
     if (reruns->is_pending)
         sim_text_char(out, '\0');
-    if (!reruns->changes_n) {
-        if (reruns->has_ended_early)
-            sim_text_format(out, "\n%s A shorter scenario gets more reruns.\n", ended_early);
+    if (!reruns->changes_n)
         return;
-    }
     assert(reruns->changes_n <= TRACE_REMEDIES_MAX);
     const char *bold = colour ? "\033[1m" : "";
     const char *plain = colour ? "\033[0m" : "";
@@ -51,6 +46,4 @@ void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out)
     for (uint32_t i = 0; i < reruns->changes_n; i++)
         sim_text_format(out, "  %s\n", reruns->changes[i].text);
     put_advice_on_engine(reruns, out);
-    if (reruns->has_ended_early)
-        sim_text_format(out, "\n%s Other changes may work too.\n", ended_early);
 }

@@ -27,14 +27,14 @@ typedef enum trace_remedy_kind {
     TRACE_REMEDY_WAIT,     /* one more `settle` or `converge`, or more time */
     TRACE_REMEDY_ARGUMENT, /* another node or duration, or an optional part less */
     TRACE_REMEDY_OPTION,   /* an option more or less, or with another value */
-    TRACE_REMEDY_COMMAND,  /* one fault or administrative command less */
+    TRACE_REMEDY_COMMAND,  /* one fault or administrative command less; no advice */
 } trace_remedy_kind;
 
-/* A change with which the failed line holds, and so do all before it. */
+/* A change with which the scenario passes. */
 typedef struct trace_remedy {
     trace_remedy_kind kind;
     uint32_t line;                      /* that it replaces or removes, or 0 */
-    char text[TRACE_REMEDY_TEXT_BYTES]; /* printable: "without line 3: isolate n3" */
+    char text[TRACE_REMEDY_TEXT_BYTES]; /* printable: "with `settle` before line 4" */
 } trace_remedy;
 
 /* What it means that the built-in Raft passes where a library fails. */
@@ -54,7 +54,6 @@ typedef struct trace_reruns { /* plain data */
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
     bool settle_is_useless; /* before the failed line; another wait may still work */
-    bool has_ended_early;   /* the budget did not last for all changes */
     /* An edit with which the built-in Raft passes even with the library's guard of its leader,
      * while the library still fails: "with `elect n2` in place of line 4".  Or empty. */
     char refuted_edit[TRACE_REMEDY_TEXT_BYTES];
@@ -76,8 +75,7 @@ typedef struct trace_core_comparison {
 } trace_core_comparison;
 
 /* Appends an empty line, the heading "What would make it hold" and the indented changes.
- * Appends nothing if `reruns` is NULL or has no change, except that the search has ended early.
- */
+ * Appends nothing if `reruns` is NULL or has no change. */
 void trace_reruns_print(const trace_reruns *reruns, bool colour, sim_text *out);
 
 #endif

@@ -492,7 +492,6 @@ void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
         q->sentences[q->sentences_n] = (trace_waiting_line){0};
         append(q->sentences[q->sentences_n++].text, doubt);
     }
-    out->advises_wait = q->advises_wait;
     out->awaits_reruns = q->advises_wait && q->t->reruns && q->t->reruns->is_pending;
     out->has_doubt = doubt != NULL;
     out->lines_n = q->sentences_n;
@@ -555,6 +554,4 @@ void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_te
         sim_text_format(out, "%sline %" PRIu64 "%s",
                         i ? sim_list_separator(i, n) : "\nThe failure also depends on ",
                         lines[i], i + 1 == n ? ".\n" : "");
-    if (r->waiting_is_useless && why->advises_wait && !r->changes_n)
-        sim_text_put(out, "\nIn reruns, neither `settle` nor more time was enough.\n");
 }

@@ -75,7 +75,6 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
     uint64_t counted_since;    /* the seq from which it counts */
     trace_trail trail;         /* empty unless it is about an outage or a bound */
     trace_counted_terms terms; /* empty unless it is about a bound on elections */
-    bool advises_wait;         /* it suggests `settle`, a timer or more time */
     bool awaits_reruns;        /* they may refute that, so a NUL ends the report before it */
     bool is_path;              /* of one request, which need not have failed */
     /* The lines only list the faults in force. */

@@ -18,6 +18,7 @@
 
 enum {
     HOLDS_WANTED = 6, /* with other seeds, if the budget is ample */
+    FIRST_SEEDS = 2,
     AMPLE_RUNS = 40,
     MISSES_MAX = 2,
     REMOVAL_RUNS = 3, /* the removal of a fault tells the cause, so these are kept for it */
@@ -45,12 +46,14 @@ static uint64_t confirming_seed(const rerun_search *s, uint32_t index)
                : rerun_other_seed(&s->subject, s->seeds_n + index - s->failing_seeds_n);
 }
 
-/* Confirming must leave one run for each of the likeliest changes that is still to be tried. */
-static bool can_confirm(const rerun_search *s)
+/* After the first few seeds, confirming must leave one run for each of the likeliest changes
+ * that is still to be tried. */
+static bool can_confirm(const rerun_search *s, uint32_t seeds_tried)
 {
     const rerun_subject *x = &s->subject;
-    const uint32_t untried =
-        x->changes_tried < RERUN_LIKELIEST ? RERUN_LIKELIEST - x->changes_tried : 0;
+    const uint32_t untried = seeds_tried >= FIRST_SEEDS && x->changes_tried < RERUN_LIKELIEST
+                                 ? RERUN_LIKELIEST - x->changes_tried
+                                 : 0;
     return rerun_runs_left(x) > untried;
 }
 
@@ -93,7 +96,7 @@ bool rerun_confirm_for_bound(rerun_search *s, rerun_change *change)
     uint32_t misses = 0;
     change->seeds_n = 0;
     for (uint32_t i = 0; i < 2 * wanted; i++) {
-        if (change->seeds_n == wanted || !can_confirm(s))
+        if (change->seeds_n == wanted || !can_confirm(s, i))
             break;
         const uint64_t seed = confirming_seed(s, i);
         const rerun_end end = rerun_try(x, change, seed).end;
@@ -151,11 +154,7 @@ static void try_change(rerun_search *s, rerun_change *change, rerun_rank rank)
     if (has_rank(s, rank) || (change->is_drastic && has_rank(s, RERUN_RANK_TIMERS)))
         return;
     const uint64_t reserved_runs = x->changes_tried < RERUN_LIKELIEST ? 0 : REMOVAL_RUNS;
-    if (rerun_runs_left(x) <= reserved_runs) {
-        x->was_denied = true;
-        return;
-    }
-    if (rerun_try_candidate(x, change) != RERUN_HOLDS)
+    if (rerun_runs_left(x) <= reserved_runs || !rerun_works(s, change))
         return;
     if (rank == RERUN_RANK_UNSAFE)
         rerun_note_deciding_line(s, change);
@@ -188,7 +187,7 @@ static uint32_t count_edits(const rerun_search *s)
     return n;
 }
 
-/* A second-best edit sorts before another seed or engine, unless it does harm (ranking.c).  So
+/* A second-best edit sorts before another seed or engine (ranking.c).  So
  * only the first change is looked at. */
 static bool has_only_second_best(const rerun_search *s)
 {

@@ -54,6 +54,7 @@ static trace_remedy_kind kind_of(rerun_move move)
     case RERUN_END_FAULT:
     case RERUN_HAND_OVER:
     case RERUN_HEAD_START:
+    case RERUN_DROP_IN_FLIGHT:
     case RERUN_ELECT:
         break;
     }
@@ -162,11 +163,24 @@ static bool has_hidden_price(const rerun_subject *x, const rerun_change *change,
     return changes_client && 10 * seen->successes < 9 * x->unchanged.successes;
 }
 
+bool rerun_deletes_fault(const rerun_subject *x, const rerun_change *change)
+{
+    if (change->move == RERUN_OTHER_WORLD) /* a latency, or `network tcp` */
+        return change->override || change->edits->op == SCENARIO_REMOVE;
+    if (change->move != RERUN_DROP_PART)
+        return change->move == RERUN_REMOVE;
+    const scenario_role role = scenario_editor_line(&x->text, change->edits->at)->head.role;
+    return role == SCENARIO_ROLE_FAULT || role == SCENARIO_ROLE_REPAIR; /* `restart n1 wiped` */
+}
+
 rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change)
 {
     const uint64_t runs = x->cost->runs;
-    const rerun_observation seen = rerun_try(x, change, x->seed);
-    change->revived = seen.revived & ~x->unchanged.revived;
+    const rerun_observation seen = rerun_deletes_fault(x, change)
+                                       ? rerun_try(x, change, x->seed)
+                                       : rerun_try_whole(x, change, x->seed);
+    /* A node that a recovery has forced out must not come back with its old log. */
+    change->is_advice = seen.passes && !(seen.revived & ~x->unchanged.revived);
     if (x->cost->runs > runs) /* else it could not run */
         x->changes_tried++;
     if (seen.end == RERUN_HOLDS && has_hidden_price(x, change, &seen))

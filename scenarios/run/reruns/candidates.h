@@ -45,6 +45,8 @@ rerun_lister rerun_list_elections;
 rerun_lister rerun_list_campaigns;
 /* The vote request of a candidate that has lost a race is delivered first. */
 rerun_lister rerun_list_head_starts;
+/* `drop all` before a crash, because the node's messages in flight would still arrive. */
+rerun_lister rerun_list_drops;
 /* Deliveries and waits just before the failed line, or in it. */
 rerun_lister rerun_list_near_waits;
 /* The same at earlier lines. */
@@ -126,8 +128,9 @@ uint64_t rerun_scale(uint64_t amount, int factor);
 /* Offers idea.about with a third and a tenth of that amount, and with multiples of it. */
 void rerun_offer_scaled(rerun_candidates *out, rerun_idea idea, const scenario_part *part,
                         bool may_grow);
-/* Tries the change with the subject's own seed.  If it removes a fault without which a repair
- * is impossible, it gets the removal of that repair too. */
+bool rerun_deletes_fault(const rerun_subject *x, const rerun_change *change);
+/* Tries the change with the subject's own seed, and sets `is_advice`.  If it removes a fault
+ * without which a repair is impossible, it gets the removal of that repair too. */
 rerun_end rerun_try_candidate(rerun_subject *x, rerun_change *change);
 
 #endif

@@ -11,11 +11,11 @@ enum {
     START_TIMEOUTS = 50,        /* within which the first leader must be elected */
     SETTLING_TIMEOUTS = 3,      /* after that, the losers of the first election may still act */
     HEARTBEATS_PER_TIMEOUT = 3, /* as with the defaults; with fewer, one lost packet elects */
-    EVENTS_MAX = 50000,         /* for a large cluster, that is long enough too */
+    BUDGET_SHARE = 20,          /* at most; that ends the run of a library or a large cluster */
 };
 
 typedef struct idle_watcher {
-    uint64_t events, role_changes;
+    uint64_t events, events_max, role_changes;
     bool has_leader, is_watching;
     volatile bool stop;
 } idle_watcher;
@@ -25,7 +25,7 @@ static void watch(void *self, const sim_event *e)
     idle_watcher *w = self;
     w->has_leader |= e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER;
     w->role_changes += w->is_watching && e->kind == SIM_EVENT_ROLE;
-    w->stop = ++w->events >= EVENTS_MAX || w->role_changes;
+    w->stop = ++w->events >= w->events_max || w->role_changes;
 }
 
 static bool has_leader(void *self)
@@ -88,9 +88,9 @@ static bool stays_calm(sim *cluster, idle_watcher *w)
 }
 
 bool rerun_idle_cluster_is_calm(rerun_subject *x, const scenario *changed,
-                                scenario_overrides over, uint64_t *events)
+                                scenario_overrides over)
 {
-    idle_watcher w = {0};
+    idle_watcher w = {.events_max = x->events_max / BUDGET_SHARE / rerun_event_cost(x->s)};
     const sim_observer observer = {watch, &w};
     over.observers = &observer;
     over.observers_n = 1;
@@ -107,7 +107,7 @@ bool rerun_idle_cluster_is_calm(rerun_subject *x, const scenario *changed,
         is_calm = stays_calm(cluster, &w);
     }
     x->cost->hung = sim_engine_hung(cluster);
-    *events = w.events;
+    x->cost->events += w.events * rerun_event_cost(x->s);
     scenario_outcome_free(&outcome);
     sim_free(cluster);
     return is_calm;

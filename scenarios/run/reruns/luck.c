@@ -17,20 +17,17 @@ enum {
     RUNS_MAX = 2000,     /* of all edits; a library's run counts as several, like its events */
 };
 
-/* These runs have a budget of their own, so that they cost no change its turn. */
+/* These runs are many, so they do not count as runs.  They leave half of the events to the
+ * changes. */
 static rerun_end try_seed(rerun_search *s, const rerun_change *change, uint32_t index)
 {
     rerun_subject *x = &s->subject;
-    rerun_subject own = *x;
-    rerun_cost cost = {.events = s->luck.cost.events, .hung = x->cost->hung};
-    if (s->luck.cost.runs++ * rerun_event_cost(x->s) >= RUNS_MAX)
+    if (s->luck.runs++ * rerun_event_cost(x->s) >= RUNS_MAX ||
+        x->cost->events > x->events_max / 2)
         return RERUN_UNKNOWN;
-    own.cost = &cost;
-    own.events_max = x->events_max / 2;
-    own.progress = NULL;
-    const rerun_end end = rerun_try(&own, change, rerun_other_seed(x, index)).end;
-    s->luck.cost.events = cost.events;
-    x->cost->hung = cost.hung;
+    const uint64_t runs = x->cost->runs;
+    const rerun_end end = rerun_try(x, change, rerun_other_seed(x, index)).end;
+    x->cost->runs = runs;
     return end;
 }
 

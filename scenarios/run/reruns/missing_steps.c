@@ -296,8 +296,9 @@ void rerun_list_load_ends(rerun_candidates *out)
             if (!later_waits)
                 last_wait = step;
             later_waits++;
-        } else if (own.verb == SIM_VERB_LOAD && later_waits >= 2) {
-            offer_before(out, (rerun_idea){.move = RERUN_END_LOAD}, last_wait, "load off");
+        } else if (own.verb == SIM_VERB_LOAD) {
+            if (later_waits >= 2)
+                offer_before(out, (rerun_idea){.move = RERUN_END_LOAD}, last_wait, "load off");
             return;
         }
     }
@@ -426,6 +427,16 @@ static void offer_delivery(rerun_candidates *out, size_t step, rerun_move move)
     const size_t moved = after_last_move(x, step);
     if (!moved || strcmp(scenario_step_at(x->s, moved - 1).text, command) != 0)
         offer_before(out, (rerun_idea){move, rerun_line_of(x, step), 0}, step, command);
+}
+
+void rerun_list_drops(rerun_candidates *out)
+{
+    const rerun_subject *x = out->subject;
+    for (size_t step = x->step; step-- && rerun_moment_at(x, step);)
+        if (rerun_moment_at(x, step + 1)->down & ~rerun_moment_at(x, step)->down &&
+            rerun_role_of(x, step) == SCENARIO_ROLE_FAULT)
+            offer_before(out, (rerun_idea){RERUN_DROP_IN_FLIGHT, rerun_line_of(x, step), 0},
+                         step, "drop all");
 }
 
 static void offer_longer_waits(rerun_candidates *out, size_t step)

@@ -16,7 +16,6 @@ enum {
     LIBRARY_RUNS_MAX = 4, /* for all edits */
     ELECTIONS_MAX = 8,
     CORE_RUN_EVENTS_MAX = RERUN_EVENTS_MAX / 4,
-    AFTERMATH_US = 1000000,
 };
 
 /* ---- one whole run ----------------------------------------------------------------------- */
@@ -31,7 +30,6 @@ typedef struct trial {
     const sim_engine *engine;
     uint64_t seed, events_max;
     bool adds_pre_vote; /* to the built-in Raft, as the library always uses it */
-    bool plays_on;      /* for one more second, if it has passed */
     /* The rest is its result. */
     uint64_t events;
     volatile bool stop;
@@ -85,12 +83,6 @@ static void note_election(const scenario *s, size_t step, const sim *t, trial *r
     r->elections[r->elections_n++] = (election){place_of(s, step), loyal};
 }
 
-static void play_on(sim *t, trial *r)
-{
-    rerun_play_on(t, AFTERMATH_US, &r->stop);
-    r->has_passed = !sim_violation(t) && !sim_failure(t);
-}
-
 static void play_steps(const scenario *s, sim *t, bool keeps_going, trial *r)
 {
     scenario_outcome outcome;
@@ -109,8 +101,6 @@ static void play_steps(const scenario *s, sim *t, bool keeps_going, trial *r)
         r->failure = failure_of(&outcome, !keeps_going);
         r->found = rerun_hash_found(&outcome);
     }
-    if (r->has_passed && r->plays_on && !sim_violation(t))
-        play_on(t, r);
     r->has_hung = sim_engine_hung(t);
     scenario_outcome_free(&outcome);
 }
@@ -125,7 +115,8 @@ static scenario *edited_for(const scenario *s, const scenario_editor *text,
     const scenario_parsed_line *named = scenario_find_class(text, SCENARIO_NAMES_ENGINE);
     if (named)
         edits[n++] = (scenario_edit){.op = SCENARIO_REMOVE, .at = named->place};
-    return scenario_edited(s, edits, n, engine);
+    return change->edits_n ? scenario_edited_strictly(s, edits, n, engine)
+                           : scenario_edited(s, edits, n, engine);
 }
 
 static void play(const scenario *original, const scenario_editor *text,
@@ -202,12 +193,9 @@ static trial try_on(rerun_subject *x, const rerun_change *change, const sim_engi
     trial r = {.engine = engine,
                .seed = seed_index ? rerun_other_seed(x, seed_index - 1) : x->seed,
                .adds_pre_vote = engine == &sim_engine_guarding &&
-                                scenario_config(x->s)->engine->always_pre_vote,
-               .plays_on = is_library && !seed_index};
-    if (!rerun_has_budget(x)) {
-        x->was_denied = true;
+                                scenario_config(x->s)->engine->always_pre_vote};
+    if (!rerun_has_budget(x))
         return r;
-    }
     r.events_max = sim_min(CORE_RUN_EVENTS_MAX, ((x->events_max - x->cost->events) / cost) + 1);
     x->cost->runs++;
     if (x->progress)
@@ -372,7 +360,7 @@ static bool confirm(edit_search *search, rerun_change *change)
             search->refuted = *change;
         return false;
     }
-    change->aftermath.harm = RERUN_HARM_NONE;
+    change->is_advice = true;
     rerun_add_found(search->s, change, search->s->seeds);
     return true;
 }

@@ -1,11 +1,11 @@
 /* ranking.c - the order of the changes that work, and the choice of three for the report.
  *
  * The changes are kept sorted, the best advice first.  The report has room for only three, and
- * prefers different sorts of advice.  Of two waits, an option and a removal, it shows the first
- * wait, the option and the removal.
+ * prefers different sorts of advice.  Of two waits, an option and a `heal`, it shows the first
+ * wait, the option and the `heal`.
  *
- * A change's move is the idea behind it, such as "end a fault".  Usually the changes are sorted
- * by their moves (reruns.h).  If the failed line is a bound on a measure, such as
+ * A change's move is the idea behind it, such as "end a fault".  Within a tier, the changes are
+ * sorted by their moves (reruns.h).  If the failed line is a bound on a measure, such as
  * `expect outage at most 1s`, they are sorted by their ranks instead (search.h).  Guards are
  * the options pre_vote, check_quorum and disruption_guard. */
 #include "scenarios/run/reruns/search.h"
@@ -23,6 +23,7 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
         [RERUN_END_FAULT] = RERUN_RANK_SMALLER_FAULT,
         [RERUN_HAND_OVER] = RERUN_RANK_HANDOVER,
         [RERUN_HEAD_START] = RERUN_RANK_WAIT,
+        [RERUN_DROP_IN_FLIGHT] = RERUN_RANK_WAIT,
         [RERUN_ELECT] = RERUN_RANK_WAIT,
         [RERUN_AWAIT_LEADER] = RERUN_RANK_WAIT,
         [RERUN_SETTLE] = RERUN_RANK_WAIT,
@@ -54,15 +55,23 @@ rerun_rank rerun_rank_of(const rerun_subject *x, const rerun_change *change)
 
 /* From the best advice to the worst. */
 typedef enum tier {
+    TIER_WAIT, /* or a delivery: the story stays as it is */
     TIER_USUAL,
     TIER_CORE_WITHOUT_MODES, /* the built-in core passes, but without the library's modes */
-    TIER_HARMFUL_EDIT,
+    TIER_END_OF_FAULT,       /* its author may well want the fault to last */
+    TIER_NO_ADVICE,
 } tier;
 
 static tier tier_of(const rerun_subject *x, const rerun_change *change)
 {
-    if (change->move != RERUN_NO_EDIT && rerun_is_harmful(change))
-        return TIER_HARMFUL_EDIT;
+    const rerun_move move = change->move;
+    if (!change->is_advice)
+        return TIER_NO_ADVICE;
+    if (change->kind == TRACE_REMEDY_WAIT || move == RERUN_HEAD_START ||
+        move == RERUN_DROP_IN_FLIGHT)
+        return TIER_WAIT;
+    if (move == RERUN_END_LOAD || move == RERUN_END_BEFORE_NEXT || move == RERUN_END_FAULT)
+        return TIER_END_OF_FAULT;
     if (change->kind == TRACE_REMEDY_ENGINE && rerun_core_lacks_modes(x))
         return TIER_CORE_WITHOUT_MODES;
     return TIER_USUAL;
@@ -79,7 +88,7 @@ static rerun_rank rank_in_report(const rerun_subject *x, const rerun_change *cha
  * Changes that are equally good stay in the order in which they were found. */
 static bool is_better(const rerun_subject *x, const rerun_change *a, const rerun_change *b)
 {
-    if (tier_of(x, a) != TIER_USUAL || tier_of(x, b) != TIER_USUAL)
+    if (tier_of(x, a) != tier_of(x, b))
         return tier_of(x, a) < tier_of(x, b);
     if (x->bound.is_bound)
         return rank_in_report(x, a) < rank_in_report(x, b);
@@ -128,7 +137,7 @@ static void fill_report(rerun_search *s)
     uint32_t n = 0;
     for (uint32_t round = 0; round <= TRACE_REMEDIES_MAX; round++) {
         for (uint32_t i = 0; i < out->changes_n && n < TRACE_REMEDIES_MAX; i++) {
-            if (round_of(s, i) == round) {
+            if (out->changes[i].is_advice && round_of(s, i) == round) {
                 is_chosen[i] = true;
                 n++;
             }
@@ -170,8 +179,6 @@ void rerun_drop_found(rerun_search *s, uint32_t index)
 
 void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally seeds)
 {
-    rerun_does_harm(&s->subject,
-                    change); /* it sets the aftermath, on which the order depends */
     const rerun_subject *x = &s->subject;
     rerun_result *out = s->out;
     assert(out->changes_n < RERUN_CHANGES_MAX);
@@ -182,7 +189,7 @@ void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally see
     }
     out->changes[at] = *change;
     s->tallies[at] = seeds;
-    if (change->move != RERUN_REMOVE) /* rerun_try_removals() notes these */
+    if (!rerun_deletes_fault(x, change)) /* rerun_works() notes these */
         rerun_note_deciding_line(s, change);
     fill_report(s);
 }

@@ -17,7 +17,7 @@ typedef struct rerun_search {
     struct {
         rerun_end ends[RERUN_LUCK_SEEDS]; /* of the unchanged scenario, with the first seeds */
         uint32_t seeds_n;
-        rerun_cost cost;
+        uint64_t runs;
     } luck;
     bool await_holds;       /* the failed `expect`, as an `await` */
     uint64_t reserved_runs; /* with so few runs left, rerun_try_list() stops */
@@ -64,8 +64,10 @@ void rerun_note_deciding_line(rerun_search *s, const rerun_change *change);
 
 /* ---- search.c ---------------------------------------------------------------------------- */
 
-/* Notes the lines whose removal works, and if `suggests` is set, offers that. */
-void rerun_try_removals(rerun_search *s, bool suggests);
+/* Tries the change with the scenario's own seed.  Returns whether it is worth confirming. */
+bool rerun_works(rerun_search *s, rerun_change *change);
+/* Notes the lines whose removal works.  If `are_causes` is set, the shrinker gets them too. */
+void rerun_try_removals(rerun_search *s, bool are_causes);
 /* Tries the waits at the failed line, and offers the first that is confirmed, or else a longer
  * `within` that works.  An `expect` that works as an `await` is only noted, in
  * `await_holds`. */

@@ -9,13 +9,27 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-enum { DIRECT_SPEED_UP = 2 }; /* at least, of a line library that is called directly */
+/* Each of the least budgets takes well under a second.  Through a pipe, an event of a library
+ * takes up to 20 microseconds. */
+enum {
+    BUILT_IN_EVENTS = 3 * RERUN_EVENTS_MAX,
+    LIBRARY_EVENTS = 40000,
+    BUDGET_MAX = 20 * RERUN_EVENTS_MAX,
+};
 
 static volatile uint64_t *progress;
 
 void rerun_count_progress_at(volatile uint64_t *counter)
 {
     progress = counter;
+}
+
+static rerun_budget budget_of(const scenario *s)
+{
+    const uint64_t least = scenario_config(s)->engine == &sim_engine_native
+                               ? BUILT_IN_EVENTS
+                               : LIBRARY_EVENTS * RERUN_LIBRARY_EVENT_COST;
+    return (rerun_budget){least, BUDGET_MAX, progress};
 }
 
 typedef struct job {
@@ -31,8 +45,7 @@ static void work(void *self, pool_message *task)
     (void)task;
     outside_close_log();
     outside_reuse(true);
-    const rerun_budget budget = {RERUN_EVENTS_MAX, RERUN_LOAD_EVENTS_MAX, progress};
-    rerun_find_within(j->scenario, j->over, budget, j->shared);
+    rerun_find_within(j->scenario, j->over, budget_of(j->scenario), j->shared);
     pool_reply(&(pool_message){0});
 }
 
@@ -65,16 +78,14 @@ static void find_in_child(const scenario *s, const scenario_overrides *over, rer
  * the pool repeats its task without that library, and the reruns then get their child. */
 static void find_directly(const scenario *s, const scenario_overrides *over, rerun_result *out)
 {
-    const rerun_budget budget = {RERUN_EVENTS_MAX,
-                                 (uint64_t)DIRECT_SPEED_UP * RERUN_LOAD_EVENTS_MAX, progress};
     outside_reuse(true);
-    rerun_find_within(s, over, budget, out);
+    rerun_find_within(s, over, budget_of(s), out);
     outside_reuse(false);
 }
 
 void rerun_find_isolated(const scenario *s, const scenario_overrides *over, rerun_result *out)
 {
-    if (line_library_is_loaded() && line_library_is_preferred() && rerun_has_load(s) &&
+    if (line_library_is_loaded() && line_library_is_preferred() &&
         outside_resets(scenario_config(s)->engine))
         find_directly(s, over, out);
     else

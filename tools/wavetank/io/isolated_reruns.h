@@ -7,7 +7,7 @@
 #define TOOLS_IO_ISOLATED_RERUNS_H
 #include "scenarios/run/reruns/reruns.h"
 
-/* Like rerun_find(), with a budget that grows for long runs under load.  It finds nothing if no
+/* Like rerun_find(), with a budget that grows for long runs.  It finds nothing if no
  * process can be started. */
 void rerun_find_isolated(const scenario *s, const scenario_overrides *over, rerun_result *out);
 /* From now on, the counter has the number of the rerun that is under way, or 0.  NULL ends

@@ -27,7 +27,7 @@ enum {
      * quarter of the runs, and far fewer events. */
     RERUN_BUDGETS = 25,
     HANG_BUDGETS = 9, /* so a command waits for three hangs at most */
-    LOAD_BUDGETS = 4, /* are charged for a failure whose budget has grown with its load */
+    LOAD_BUDGETS = 4, /* are charged for a failure whose budget has grown with its length */
 };
 
 typedef struct task {
@@ -72,7 +72,7 @@ static bool is_spent(rerun_cost cost)
            cost.events >= (uint64_t)RERUN_BUDGETS * RERUN_EVENTS_MAX;
 }
 
-/* One long run under load must leave something for the next. */
+/* One long run must leave something for the next. */
 static void add_cost(rerun_cost *sum, rerun_cost cost)
 {
     const uint64_t most = (uint64_t)LOAD_BUDGETS * RERUN_EVENTS_MAX;
