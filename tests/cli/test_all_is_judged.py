@@ -13,6 +13,12 @@ NOT_APPLICABLE = 'cluster 3\noption modes "of_another_engine"\nelect n1\n'
 MINE = "python3 mine/main.py"
 
 
+CHOOSE_WHAT_IS_JUDGED = [
+    *("--seed", "--seeds", "--engine", "--against", "--golden", "--shard", "--drops", "--crashes"),
+    *("--since", "--until", "--group", "--format", "--scenarios", "--into", "--map"),
+]
+
+
 def is_repeatable(option):
     return "repeatable" in option.help or "several times" in option.help
 
@@ -20,13 +26,7 @@ def is_repeatable(option):
 def chooses_what_is_judged(subcommand, option):
     if option.name == "--for":
         return subcommand == "fuzz"
-    return (
-        option.name[2:]
-        in (
-            "seed seeds engine against golden shard drops crashes since until group format "
-            "scenarios into map"
-        ).split()
-    )
+    return option.name in CHOOSE_WHAT_IS_JUDGED
 
 
 @pytest.mark.slow

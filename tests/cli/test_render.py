@@ -56,7 +56,7 @@ def test_texts_are_written_and_their_paths_printed(t):
     check(r.out == "o/plantuml/deep/story_1.puml\no/plantuml/deep/story_2.puml\n", r.story())
     r = t.wavetank("render", "--mermaid", "--out", "p", TRACE, env=no_java).expect(0)
     check(r.out == "p/mermaid/deep/story_1.mmd\np/mermaid/deep/story_2.mmd\n", r.story())
-    check(sorted(os.listdir(t.path("p"))) == [".wavetank-written", "mermaid"], "more than was asked for")
+    check(os.listdir(t.path("p")) == ["mermaid"], "more than was asked for")
     t.wavetank("render", "--quiet", TRACE).expect(0, not_out="story")
     t.wavetank("render").expect(2, err="name a scenario, a trace")
 

@@ -67,7 +67,9 @@ def test_the_outputs_of_a_crash(t):
 
 
 def draw(t, trace):
-    t.wavetank("render", "-o", "out", *(set(outputs()) - {"--summary"}), trace).expect(0)
+    t.wavetank(
+        "render", "-o", "out", *(set(outputs()) - {"--summary", "--keep-going"}), trace
+    ).expect(0)
     t.wavetank("page", "-o", "out/page.html", trace).expect(0)
     assert_no_paths(t.path("out"))
 

@@ -29,6 +29,13 @@ static void print_hint(const char *hint)
     sim_text_free(&folder);
 }
 
+static char last_mistake[1024];
+
+const char *cmd_last_mistake(void)
+{
+    return *last_mistake ? last_mistake : NULL;
+}
+
 static void __attribute__((format(printf, 2, 0)))
 print_mistake(const char *hint, const char *format, va_list args)
 {
@@ -52,6 +59,9 @@ int cmd_mistake(const char *hint, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
+    vsnprintf(last_mistake, sizeof last_mistake, format, args);
+    va_end(args);
+    va_start(args, format);
     print_mistake(hint, format, args);
     va_end(args);
     return CMD_USAGE;
@@ -59,7 +69,7 @@ int cmd_mistake(const char *hint, const char *format, ...)
 
 int cmd_system_failed(const char *why)
 {
-    cmd_message("%s", why);
+    cmd_mistake(NULL, "%s", why);
     return CMD_SYSTEM;
 }
 
@@ -67,35 +77,6 @@ int cmd_write_failed(const files_error *error)
 {
     return error->refused ? cmd_mistake(CMD_REFUSED_HINT, "%s", error->text)
                           : cmd_system_failed(error->text);
-}
-
-/* NULL: it is none. */
-static const char *kind_of_input(const char *path)
-{
-    struct stat status;
-    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || !status.st_size)
-        return NULL;
-    if (files_ends_in(path, ".jsonl") || files_ends_in(path, ".jsonl.gz"))
-        return "a trace";
-    /* On some file systems every file is executable, so a name such as j.xml counts too. */
-    const bool has_ending = strchr(sim_file_name(path), '.') != NULL;
-    if (files_ends_in(path, ".so") || (status.st_mode & S_IXUSR && !has_ending))
-        return "a program";
-    return NULL;
-}
-
-int cmd_check_output(const char *path)
-{
-    files_error error;
-    if (!path)
-        return CMD_OK;
-    if (!files_may_write(FILES_NAMED, path, &error))
-        return cmd_write_failed(&error);
-    const char *kind = kind_of_input(path);
-    if (kind)
-        return cmd_mistake(CMD_REFUSED_HINT, "the output would overwrite %s, which is %s", path,
-                           kind);
-    return CMD_OK;
 }
 
 const char *cmd_hint_near(const char *near, const char *otherwise)

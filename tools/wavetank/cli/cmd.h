@@ -101,6 +101,7 @@ typedef struct cmd {
     int (*action)(const cmd_args *args); /* returns the exit code */
     const cmd_group *groups; /* of its options; NULL: one list */
     const char *main_options; /* the names that -h shows, with blanks between them; NULL: all */
+    bool json_ends_with_summary; /* as run_summary in docs/reference/results.schema.json */
 } cmd;
 enum { CMD_SUBCOMMANDS_MAX = 64 };
 
@@ -143,13 +144,11 @@ int cmd_mistake(const char *hint, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* The same about a file that cannot be read or written.  Returns CMD_SYSTEM. */
 int cmd_system_failed(const char *why);
+/* The text of the last of these two, or NULL. */
+const char *cmd_last_mistake(void);
 /* Reports why a write failed.  Returns CMD_USAGE if it was refused, otherwise CMD_SYSTEM. */
 int cmd_write_failed(const files_error *error);
 #define CMD_REFUSED_HINT "choose another name or folder, or move that file away"
-/* Checks a file that the command line names, unless it is NULL, before long work.  Such a file is
- * replaced, but a trace or a program is refused: in `page --out *.jsonl` the option has
- * taken an input.  Returns the exit code. */
-int cmd_check_output(const char *path);
 
 /* "did you mean 'NEAR'?", or another hint when there is no near one.  Valid until the next
  * call. */
@@ -168,6 +167,7 @@ void cmd_clean_streams(void);
 
 /* Why standard output could not be written, at the last time that it could not. */
 extern int cmd_stdout_errno;
+extern bool cmd_has_printed; /* something has left the buffer of stdout */
 /* Adds a text as they print it. */
 void cmd_clean(const char *s, size_t len, bool colour, sim_text *out);
 /* Writes all bytes, past interrupts, as they are; false: it failed.  A signal handler may call

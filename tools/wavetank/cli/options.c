@@ -3,6 +3,7 @@
 #include "sim/base/text.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/cli/guess.h"
+#include "tools/wavetank/cli/results_asked.h"
 #include <assert.h>
 #include <inttypes.h>
 #include <string.h>
@@ -210,8 +211,8 @@ bool cmd_number(const char *option, const char *text, uint64_t low, uint64_t hig
 {
     if (sim_parse_u64(text, strlen(text), out) && *out >= low && *out <= high)
         return true;
-    cmd_message("--%s wants a whole number from %" PRIu64 " to %" PRIu64 ", not '%s'", option,
-                low, high, text);
+    cmd_mistake(NULL, "--%s wants a whole number from %" PRIu64 " to %" PRIu64 ", not '%s'",
+                option, low, high, text);
     return false;
 }
 
@@ -228,5 +229,5 @@ bool cmd_range(const char *option, const char *text, uint64_t *first, uint64_t *
 int cmd_call(const cmd *c, const cmd *const *all, int argc, char **argv)
 {
     cmd_args args = {.all = all, .rest = argv + 1};
-    return parse(c, argc, argv, &args) ? c->action(&args) : args.exit_code;
+    return parse(c, argc, argv, &args) ? results_asked_call(c, &args) : args.exit_code;
 }

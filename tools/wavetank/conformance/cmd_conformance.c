@@ -3,8 +3,11 @@
 #include "sim/base/memory.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/check/adapter_mistake.h"
+#include "tools/wavetank/cli/named_output.h"
+#include "tools/wavetank/cli/results_asked.h"
 #include "tools/wavetank/conformance/conformance.h"
 #include "tools/wavetank/fuzz/time_budget.h"
+#include "tools/wavetank/io/write_output.h"
 #include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/load/waivers.h"
 
@@ -136,26 +139,34 @@ static void choose_label(const conformance *c, conformance_engine *e)
         cmd_print_plain();
 }
 
-static int write_report(const conformance *c, void (*make)(const conformance *, sim_text *),
-                        files_origin origin, const char *path)
+static int write_page(const conformance *c, files_origin origin, const char *path)
 {
     sim_text text = {0};
     files_error error;
-    make(c, &text);
-    const bool written = files_write(origin, path, text.at, text.len, &error);
+    conformance_html(c, &text);
+    const bool written = output_write(origin, path, &text, &error);
     sim_text_free(&text);
     return written ? CMD_OK : cmd_write_failed(&error);
+}
+
+static int write_junit(const conformance *c)
+{
+    sim_text xml = {0};
+    conformance_junit(c, &xml);
+    const int code = results_asked_write_junit(&xml);
+    sim_text_free(&xml);
+    return code;
 }
 
 static int check_outputs(const conformance *c, const cmd_args *args)
 {
     sim_text usual = {0};
     files_join(&usual, c->out, "conformance.html");
-    int code = cmd_check_output(args->value[HTML]);
+    int code = named_output_check_file(args->value[HTML]);
     files_error error;
-    if (!args->value[HTML] && !files_may_write(files_below(c->out), usual.at, &error))
+    if (!args->value[HTML] && !output_may_write(files_below(c->out), usual.at, &error))
         code = cmd_write_failed(&error);
-    cmd_worsen(&code, cmd_check_output(args->value[JUNIT]));
+    cmd_worsen(&code, named_output_check_folder("conformance: -o", args->value[OUT], NULL));
     sim_text_free(&usual);
     return code;
 }
@@ -192,12 +203,11 @@ static int report(conformance *c, const cmd_args *args)
     sim_text usual = {0};
     files_join(&usual, c->out, "conformance.html");
     const char *page = args->value[HTML] ? args->value[HTML] : usual.at;
-    int code = write_report(c, conformance_html,
-                            files_named_or_below(args->value[HTML], c->out), page);
+    int code = write_page(c, files_named_or_below(args->value[HTML], c->out), page);
     if (code == CMD_OK && !args->value[JSON])
         printf("\nThe page with pictures is %s\n", page);
     if (args->value[JUNIT])
-        cmd_worsen(&code, write_report(c, conformance_junit, FILES_NAMED, args->value[JUNIT]));
+        cmd_worsen(&code, write_junit(c));
     cmd_worsen(&code, verdict);
     sim_text_free(&usual);
     return code;

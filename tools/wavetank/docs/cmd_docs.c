@@ -7,6 +7,9 @@
 #include "scenarios/lang/roles.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "tools/wavetank/cli/named_output.h"
+#include "tools/wavetank/io/stamp.h"
+#include "tools/wavetank/io/write_output.h"
 #include "tools/wavetank/load/given_engines.h"
 #include "tools/wavetank/docs/markdown.h"
 #include "tools/wavetank/docs/pages.h"
@@ -29,7 +32,7 @@ static const cmd_option options[] = {
     [MAP] = {"map", 0, "FILE",
              "the file that assigns pages to its folders (default: wavetank.map there)",
              .repeats = CMD_ONCE},
-    [CHECK] = {"check", 0, NULL, "only report which pages are missing or stale"},
+    [CHECK] = {"check", 0, NULL, "only report which pages are missing or stale, with --into those in its folder"},
     [PLAYGROUND] = {"playground", 0, "URL",
                     "link each scenario to the playground at this address"},
     [FEATURES] = {"features", 0, "DIR",
@@ -61,6 +64,7 @@ typedef struct docs {
     given_engines *engines;
     bool has_command;  /* an engine is a command, which can depend on any file */
     bool check, quiet;
+    bool is_trial; /* the pages go to a temporary folder, for a comparison with those of --into */
     size_t written, outdated; /* outdated: missing or stale */
     bool lacks_feature;       /* a trace names an unknown feature, and the hint has been printed */
     int code;
@@ -262,7 +266,7 @@ static void print_verdict(const char *name, const run_result *r)
 
 static void remove_page(docs *d, const char *path)
 {
-    if (files_remove(d->pages.out, path))
+    if (output_remove(d->pages.out, path))
         files_list_add(&d->removed, path);
 }
 
@@ -270,20 +274,23 @@ static void add_run(void *self, size_t i, const run_result *r)
 {
     docs *d = self;
     const char *name = d->stale.at[i].short_name.at;
-    cmd_worsen(&d->code, r->code);
     source *s = source_of(d, name);
     sim_text page = {0};
     outputs_path(d->pages.out, pages_rst.kind, name, pages_rst.ending, &page);
     const bool has_ended =
         r->verdict == RUN_PASSED || r->verdict == RUN_FAILED || r->verdict == RUN_NO_PROGRESS;
     const bool is_inapplicable = r->verdict == RUN_NOT_APPLICABLE;
+    const bool is_judged_by_page = d->is_trial && has_ended && r->files.len;
+    if (!is_judged_by_page)
+        cmd_worsen(&d->code, r->code);
     if (is_inapplicable || (has_ended && !r->files.len))
         remove_page(d, page.at); /* it may show the run of another engine */
     s->is_left_out = !files_exists(page.at);
     s->made = is_inapplicable || (has_ended && !s->is_left_out);
     d->written += s->made && !s->is_left_out;
     sim_text_free(&page);
-    if (r->verdict != RUN_PASSED && r->verdict != RUN_NOT_RUN && !(is_inapplicable && d->quiet))
+    if (r->verdict != RUN_PASSED && r->verdict != RUN_NOT_RUN && !is_judged_by_page &&
+        !(is_inapplicable && d->quiet))
         print_verdict(name, r);
     if (r->mistakes.len)
         fputs(r->mistakes.at, stderr);
@@ -358,22 +365,27 @@ static bool write_shared(void *self, const char *place, const sim_text *page)
 {
     docs *d = self;
     files_error error;
-    sim_text path = {0}, old = {0};
-    outputs_path(d->pages.out, pages_rst.kind, place, pages_rst.ending, &path);
-    const bool same = files_exists(path.at) && files_read(path.at, 1 << 30, &old, &error) &&
-                      old.len == page->len && memcmp(old.at, page->at, old.len) == 0;
+    const char *out = d->pages.out;
+    const bool is_list = pages_is_list(&d->pages, place);
+    sim_text path = {0}, bytes = sim_text_of(page->at);
+    outputs_path(out, pages_rst.kind, place, pages_rst.ending, &path);
+    if (!is_list)
+        stamp_add(path.at, &bytes);
+    const bool same = output_is_current(path.at, &bytes);
+    sim_text_set(&bytes, page->at);
     bool good = true;
     if (!same && d->check) {
         report_outdated(d, path.at, place);
     } else if (!same) {
-        good = files_write(files_below(d->pages.out), path.at, page->at, page->len, &error);
+        good = is_list ? pages_write_list(out, out, path.at, page, &error)
+                       : output_write(files_below(out), path.at, &bytes, &error);
         d->written += good;
         if (!good)
             cmd_worsen(&d->code, cmd_write_failed(&error));
     }
     files_list_add(&d->places, place);
     sim_text_free(&path);
-    sim_text_free(&old);
+    sim_text_free(&bytes);
     return good && !cmd_interrupted;
 }
 
@@ -440,14 +452,46 @@ static size_t count_pages(const docs *d)
     return n;
 }
 
-static int place_pages(const docs *d, const char *into, const char *map)
+/* Appends "elections/" for the folder scenarios/elections, and "" for the scenario root. */
+static void add_whole_folder(const char *given, files_list *folders)
 {
-    files_list places = {0};
-    for (size_t i = 0; i < d->places.n; i++)
+    sim_text folder = load_locate(given);
+    sim_text example = {0};
+    load_name name;
+    files_join(&example, folder.at, "x.scenario");
+    if (files_is_folder(folder.at) &&
+        load_name_find(&name, example.at, folder.at, &(files_error){0})) {
+        name.short_name.at[name.short_name.len - strlen("x")] = '\0';
+        files_list_add(folders, name.short_name.at);
+        load_name_free(&name);
+    }
+    sim_text_free(&folder);
+    sim_text_free(&example);
+}
+
+static int place_pages(const docs *d, const cmd_args *args)
+{
+    files_list places = {0}, of_traces = {0}, whole_folders = {0};
+    for (size_t i = 0; i < d->places.n; i++) {
         if (i >= d->n || !d->sources[i].is_left_out)
             files_list_add(&places, d->places.at[i]);
-    const int code = pages_place(d->pages.out, &places, into, map);
+        if (i < d->n && d->sources[i].trace)
+            files_list_add(&of_traces, d->places.at[i]);
+    }
+    const bool has_read_all = d->code != CMD_USAGE && d->code != CMD_SYSTEM;
+    for (int i = 0; has_read_all && i < args->rest_n; i++)
+        add_whole_folder(args->rest[i], &whole_folders);
+    const int code = pages_place(&(pages_placement){.pages = &d->pages,
+                                                    .into = args->value[INTO],
+                                                    .map = args->value[MAP],
+                                                    .places = &places,
+                                                    .of_traces = &of_traces,
+                                                    .whole_folders = &whole_folders,
+                                                    .only_compares = d->is_trial,
+                                                    .quiet = d->quiet});
     files_list_free(&places);
+    files_list_free(&of_traces);
+    files_list_free(&whole_folders);
     return code;
 }
 
@@ -484,7 +528,7 @@ static void make_pages(docs *d)
         remove_old(d);
     outputs_print_removed(&d->removed);
     write_keys(d);
-    if (!d->quiet)
+    if (!d->quiet && !d->is_trial)
         printf("%zu of %zu pages written below %s/%s\n", d->written, count_pages(d),
                d->pages.out, pages_rst.kind);
 }
@@ -553,15 +597,15 @@ static void docs_free(docs *d)
         feature_registry_free(d->features);
 }
 
-static int generate(const cmd_args *args, given_engines *engines)
+static int generate(const cmd_args *args, const char *out, given_engines *engines)
 {
     const char *traces[CMD_GIVEN_MAX];
     const uint32_t traces_n = cmd_values(args, FROM, traces);
     files_error error;
-    docs d = {.pages = {.out = args->value[OUT] ? args->value[OUT] : "out",
-                        .playground = args->value[PLAYGROUND]},
+    docs d = {.pages = {.out = out, .playground = args->value[PLAYGROUND]},
               .engines = engines,
-              .check = args->value[CHECK] != NULL,
+              .check = args->value[CHECK] && !args->value[INTO],
+              .is_trial = args->value[CHECK] && args->value[INTO],
               .quiet = args->value[QUIET] != NULL};
     d.features = load_registry(args->value[FEATURES], NULL, &error);
     d.pages.features = d.features;
@@ -589,12 +633,24 @@ static int generate(const cmd_args *args, given_engines *engines)
         check_pages(&d);
     else if (d.n)
         make_pages(&d);
-    if (args->value[INTO] && d.n && !d.check && !cmd_interrupted)
-        cmd_worsen(&d.code, place_pages(&d, args->value[INTO], args->value[MAP]));
+    if (args->value[INTO] && d.n && !cmd_interrupted)
+        cmd_worsen(&d.code, place_pages(&d, args));
     if (cmd_interrupted)
         cmd_worsen(&d.code, CMD_INTERRUPTED);
     docs_free(&d);
     return d.code;
+}
+
+/* A fresh clone has no OUT, and the check must not leave one. */
+static int compare_with_manual(const cmd_args *args, given_engines *engines)
+{
+    sim_text folder = {0};
+    files_error error;
+    if (!files_make_temporary_folder(&folder, &error))
+        return cmd_system_failed(error.text);
+    const int code = generate(args, folder.at, engines);
+    files_remove_temporary_folder(&folder);
+    return code;
 }
 
 static int action(const cmd_args *args)
@@ -610,9 +666,15 @@ static int action(const cmd_args *args)
         return cmd_mistake("a stored trace names its own engine",
                            "docs: --engine needs scenarios to run");
     given_engines engines = {0};
-    int code = given_engines_load(&engines, "docs", args, ENGINE, NULL);
+    int code = named_output_check_folder("docs: -o", args->value[OUT], NULL);
     if (code == CMD_OK)
-        code = generate(args, &engines);
+        code = named_output_check_folder("docs: --into", args->value[INTO], NULL);
+    if (code == CMD_OK)
+        code = given_engines_load(&engines, "docs", args, ENGINE, NULL);
+    if (code == CMD_OK && args->value[CHECK] && args->value[INTO])
+        code = compare_with_manual(args, &engines);
+    else if (code == CMD_OK)
+        code = generate(args, args->value[OUT] ? args->value[OUT] : FILES_OUT, &engines);
     given_engines_free(&engines);
     return code;
 }

@@ -436,6 +436,7 @@ static bool write_page(const trace *t, trace_sink sink)
     rst_link(&p.out, p.place, "legend", "legend");
     sim_text_put(&p.out, ".\n\n");
     put_scenario(&p, *rest);
+    rst_tidy(&p.out);
     const bool good = sink.write(sink.self, p.out.at, p.out.len);
     trace_model_free(p.model);
     sim_text_free(&p.out);

@@ -59,11 +59,36 @@ bool pages_shared(const pages *p, const pages_list *list, pages_write *write, vo
 
 /* Whether a shared page has this place, so that the page of a run cannot have it. */
 bool pages_is_shared(const pages *p, const char *place);
+/* Whether it is a shared page that lists scenarios. */
+bool pages_is_list(const pages *p, const char *place);
+
+/* ---- pages that list scenarios (list_files.c) ---------------------------------------------
+ *
+ * Two branches would conflict in the line of a stamp (stamp.h), so such a page has none.  Nothing
+ * then tells whether it was edited.  It is replaced in any case, and its old bytes are kept as
+ * OUT/replaced/NAME.old, unless a record knows them.  `path` begins with `folder`. */
+
+/* Only the pages in OUT itself are recorded. */
+bool pages_write_list(const char *out, const char *folder, const char *path, const sim_text *page,
+                      files_error *error);
+bool pages_remove_list(const char *out, const char *folder, const char *path, files_error *error);
 
 /* ---- elsewhere (place.c) ---------------------------------------------------------------- */
 
-/* Copies pages and their pictures into another documentation tree, as the file map says, and
- * prints what it wrote.  Returns the exit code. */
-int pages_place(const char *out, const files_list *places, const char *into, const char *map);
+typedef struct pages_placement {
+    const pages *pages;
+    const char *into, *map;     /* map: NULL for wavetank.map there */
+    const files_list *places;   /* of all pages */
+    const files_list *of_traces; /* those of them that show a stored trace */
+    /* "elections/" if the command was given that folder, and has read all its scenarios.  Any
+     * other page with such a place shows a scenario that is gone. */
+    const files_list *whole_folders;
+    bool only_compares, quiet;
+} pages_placement;
+
+/* Copies pages and their pictures into another documentation tree, as the map says, and removes
+ * the pages that are gone.  It prints what it has changed, or would change.  Returns the exit
+ * code. */
+int pages_place(const pages_placement *placement);
 
 #endif

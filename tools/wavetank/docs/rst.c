@@ -163,6 +163,20 @@ const char *rst_first_sentence(sim_text *out, const char *s)
     return end + strspn(end, " \n");
 }
 
+void rst_tidy(sim_text *page)
+{
+    size_t len = 0;
+    for (size_t i = 0; i < page->len; i++) {
+        while (page->at[i] == '\n' && len && strchr(" \t", page->at[len - 1]))
+            len--;
+        page->at[len++] = page->at[i];
+    }
+    while (len && strchr(" \t\n", page->at[len - 1]))
+        len--;
+    page->len = len;
+    sim_text_char(page, '\n');
+}
+
 void rst_fold_begin(sim_text *out, const char *summary)
 {
     sim_text_format(out, ".. raw:: html\n\n   <details><summary>%s</summary>\n\n", summary);

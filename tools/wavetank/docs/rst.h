@@ -35,4 +35,7 @@ void rst_scenario(sim_text *out, const char *text, size_t len);
 /* What rst_scenario() needs, once a page. */
 void rst_roles(sim_text *out);
 
+/* Removes the blanks at the ends of lines, and empty lines at the end, as a commit hook would. */
+void rst_tidy(sim_text *page);
+
 #endif

@@ -1,4 +1,7 @@
-/* shared.c - the pages that runs have in common, made of their metadata alone. */
+/* shared.c - the pages that runs have in common, made of their metadata alone.
+ *
+ * Git should merge them when two branches add, change or delete different scenarios.  So they
+ * have no counts, and each scenario has lines of its own, with an empty one after them. */
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/docs/markdown.h"
@@ -92,6 +95,7 @@ static void begin(maker *m, const char *place, const char *title)
 
 static bool finish(maker *m)
 {
+    rst_tidy(&m->out);
     const bool good = m->write(m->self, m->place, &m->out);
     sim_text_clear(&m->out);
     return good;
@@ -208,12 +212,11 @@ static void put_folder(maker *m, size_t from, size_t end)
     put_folder_name(&title, name);
     put_picture(m, &m->list->at[from]);
     rst_link(&m->out, m->place, place.at, title.at);
-    sim_text_format(&m->out, "\n\n       %zu scenario%s\n\n", end - from,
-                    sim_plural(end - from));
+    sim_text_put(&m->out, "\n\n");
     for (size_t i = from; i < end; i++) {
         sim_text_put(&m->out, "       - ");
         put_result(m, &m->list->at[i]);
-        sim_text_put(&m->out, i + 1 < end ? "\n" : "\n\n");
+        sim_text_put(&m->out, "\n\n");
     }
     sim_text_free(&place);
     sim_text_free(&title);
@@ -244,7 +247,7 @@ static bool write_index(maker *m)
     const pages_list *list = m->list;
     const size_t loose = list->n && !folder_len(list->at[0].name) ? folder_end(list, 0) : 0;
     begin(m, "index", "Scenarios");
-    sim_text_format(&m->out, "%zu run%s with pictures. ", list->n, sim_plural(list->n));
+    sim_text_put(&m->out, "Each run has a page with pictures. ");
     rst_link(&m->out, m->place, "features/index", "Features");
     sim_text_put(&m->out, " tells what they show, the ");
     rst_link(&m->out, m->place, "matrix", "matrix");
@@ -296,9 +299,8 @@ static void put_related(maker *m, const char *name, const char *key, const char 
             rst_line(&m->out, text_of(s, "title"));
             before = "; ";
         }
-        sim_text_char(&m->out, '\n');
+        sim_text_put(&m->out, "\n\n");
     }
-    sim_text_char(&m->out, '\n');
 }
 
 static void feature_place(const feature *f, sim_text *place)
@@ -399,49 +401,40 @@ static bool write_features(maker *m)
         sim_text summary = {0};
         put_feature(m, &all[i], markdown_plain(all[i].summary, &summary), &m->out);
         sim_text_free(&summary);
-        const size_t tests = count_runs(m, all[i].name, "tests");
-        if (tests)
-            sim_text_format(&m->out, " (%zu)\n", tests);
-        else
-            sim_text_put(&m->out, " (no scenario tests it yet)\n");
+        const bool is_tested = count_runs(m, all[i].name, "tests") > 0;
+        sim_text_put(&m->out, is_tested ? "\n\n" : " (no scenario tests it yet)\n\n");
     }
     return good && finish(m);
 }
 
-static void put_testing_runs(maker *m, const char *name, sim_text *cell)
+static void put_matrix_row(maker *m, const feature *f)
 {
-    sim_text_put(cell, "");
+    sim_text_put(&m->out, "   * - ");
+    put_feature(m, f, f->branch, &m->out);
+    sim_text_put(&m->out, "\n\n     -\n\n");
     for (size_t i = 0; i < m->list->n; i++) {
-        if (!names(m->list->at[i].metadata, "tests", name))
+        if (!names(m->list->at[i].metadata, "tests", f->name))
             continue;
-        sim_text_put(cell, cell->len ? ", " : "");
-        rst_link(cell, m->place, m->list->at[i].name, m->list->at[i].name);
+        sim_text_put(&m->out, "       - ");
+        rst_link(&m->out, m->place, m->list->at[i].name, m->list->at[i].name);
+        sim_text_put(&m->out, "\n\n");
     }
+    sim_text_format(&m->out, "     - %s\n\n", count_runs(m, f->name, "uses") ? "yes" : "no");
 }
 
 static bool write_matrix(maker *m)
 {
     uint32_t n = 0;
     const feature *all = m->p->features ? feature_list(m->p->features, &n) : NULL;
-    sim_text cell = {0};
     begin(m, "matrix", "Features and scenarios");
     for (uint32_t i = 0; i < n; i++) {
         if (!i || strcmp(all[i].primary, all[i - 1].primary) != 0) {
-            sim_text_char(&m->out, '\n');
             put_primary(m, all[i].primary);
-            sim_text_put(&m->out,
-                         ".. csv-table::\n   :header: \"feature\",\"tested by\",\"used "
-                         "by\"\n   :widths: 30 60 10\n\n");
+            sim_text_put(&m->out, ".. list-table::\n   :header-rows: 1\n   :widths: 30 60 10\n\n"
+                                  "   * - feature\n     - tested by\n     - used\n\n");
         }
-        sim_text_clear(&cell);
-        put_feature(m, &all[i], all[i].branch, &cell);
-        rst_cell(&m->out, cell.at, true);
-        sim_text_clear(&cell);
-        put_testing_runs(m, all[i].name, &cell);
-        rst_cell(&m->out, cell.at, false);
-        sim_text_format(&m->out, ",\"%zu\"\n", count_runs(m, all[i].name, "uses"));
+        put_matrix_row(m, &all[i]);
     }
-    sim_text_free(&cell);
     return finish(m);
 }
 
@@ -511,6 +504,11 @@ bool pages_is_shared(const pages *p, const char *place)
     }
     sim_text_free(&other);
     return taken;
+}
+
+bool pages_is_list(const pages *p, const char *place)
+{
+    return pages_is_shared(p, place) && strcmp(place, "legend") != 0;
 }
 
 bool pages_shared(const pages *p, const pages_list *list, pages_write *write, void *self)

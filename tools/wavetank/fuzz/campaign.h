@@ -220,7 +220,7 @@ void campaign_print_text(const campaign *c, int code);
 void campaign_print_json(const campaign *c, int code);
 /* Has one test case for each finding except `better`, each lost capability, the search, and
  * each missing shard. */
-int campaign_write_junit(const campaign *c, const char *path);
+int campaign_write_junit(const campaign *c);
 
 /* ---- campaign_end.c ---------------------------------------------------------------------- */
 
@@ -229,6 +229,6 @@ int campaign_write_finding(const campaign *c, finding *f);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
  * CMD_FAILED if a finding or a lost capability fails the search, and CMD_USAGE if there were
  * runs and none was judged. */
-int campaign_report(campaign *c, const char *junit);
+int campaign_report(campaign *c, bool junit);
 
 #endif

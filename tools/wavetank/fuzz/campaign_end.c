@@ -92,7 +92,7 @@ static int report_nothing_judged(const campaign *c)
                        "fuzz: --against: no run could be compared to its end");
 }
 
-int campaign_report(campaign *c, const char *junit)
+int campaign_report(campaign *c, bool junit)
 {
     c->totals.ends.waived |= c->space.waived;
     int code = c->lost.n && !c->allows_differences ? CMD_FAILED : CMD_OK;
@@ -109,7 +109,7 @@ int campaign_report(campaign *c, const char *junit)
     const scenario_settings settings = settings_of_build(c, BUILD_NEW);
     remarks_write(&c->remarks, c->folder, &settings);
     if (junit)
-        cmd_worsen(&code, campaign_write_junit(c, junit));
+        cmd_worsen(&code, campaign_write_junit(c));
     if (campaign_judged_nothing(c))
         cmd_worsen(&code, report_nothing_judged(c));
     if (campaign_lacks_shard(c) && code == CMD_OK)

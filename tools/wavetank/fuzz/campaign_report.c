@@ -1,6 +1,7 @@
 /* campaign_report.c - presents a campaign as text, JSON Lines and JUnit XML. */
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/situations.h"
+#include "tools/wavetank/cli/results_asked.h"
 #include "tools/wavetank/fuzz/builds.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/cause_class.h"
@@ -738,9 +739,10 @@ static void add_lost_case(const campaign *c, const char *lost, junit_suite *suit
     sim_text_free(&words);
 }
 
-int campaign_write_junit(const campaign *c, const char *path)
+int campaign_write_junit(const campaign *c)
 {
-    junit_suite suite = {.name = "wavetank", .timed = true};
+    junit_suite suite = {.name = junit_suite_name(c->engine_names[BUILD_NEW].at),
+                         .timed = true};
     for (size_t i = 0; i < c->findings.n; i++)
         if (!finding_is_better(&c->findings.at[i]))
             add_finding_case(c, &c->findings.at[i], &suite);
@@ -759,9 +761,8 @@ int campaign_write_junit(const campaign *c, const char *path)
                                             .message = missing});
     }
     sim_text xml = {0};
-    files_error error;
     junit_document(&suite, 1, false, &xml);
-    const bool written = files_write(FILES_NAMED, path, xml.at, xml.len, &error);
+    const int code = results_asked_write_junit(&xml);
     sim_text_free(&xml);
-    return written ? CMD_OK : cmd_write_failed(&error);
+    return code;
 }

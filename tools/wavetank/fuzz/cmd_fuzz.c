@@ -1,6 +1,7 @@
 /* cmd_fuzz.c - `wavetank fuzz`: searches for failures with random runs. */
 #include "sim/os/os.h"
 #include "tools/wavetank/check/adapter_mistake.h"
+#include "tools/wavetank/cli/named_output.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/load/input_settings.h"
 #include "tools/wavetank/load/waivers.h"
@@ -173,7 +174,7 @@ static int action(const cmd_args *args)
         .shards = 1,
         .jobs = os_cores(),
     };
-    int code = cmd_check_output(args->value[JUNIT]);
+    int code = named_output_check_folder("fuzz: --found", args->value[FOUND], NULL);
     if (code == CMD_OK)
         code = read_options(&c, args);
     if (code == CMD_OK)
@@ -186,7 +187,7 @@ static int action(const cmd_args *args)
     if (code == CMD_OK && !args->value[MERGE] && !args->value[AGAINST])
         tell_adapter_mistake(&c);
     if (code == CMD_OK)
-        code = campaign_report(&c, args->value[JUNIT]);
+        code = campaign_report(&c, args->value[JUNIT] != NULL);
     campaign_free(&c);
     return code;
 }

@@ -1,6 +1,7 @@
 /* cmd_shrink.c - `wavetank shrink`: shortens a failing scenario. */
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/scripts/reduction.h"
+#include "tools/wavetank/cli/named_output.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/cause_record.h"
 #include "tools/wavetank/fuzz/process_judges.h"
@@ -156,7 +157,7 @@ static int shrink(campaign *c, const char *path)
             cmd_message("shrinking reached its limit, so a shorter scenario may exist");
     }
     sim_text_free(&text);
-    return code == CMD_OK ? campaign_report(c, NULL) : code;
+    return code == CMD_OK ? campaign_report(c, /*junit=*/false) : code;
 }
 
 /* Without --engine, a trace is shrunk on the engine that has made it. */
@@ -217,6 +218,8 @@ static int action(const cmd_args *args)
     if (args->rest_n != 1)
         return cmd_mistake("for example: wavetank shrink long.scenario",
                            "shrink: name one failing scenario or trace");
+    if (named_output_check_folder("shrink: --found", args->value[FOUND], NULL) != CMD_OK)
+        return CMD_USAGE;
     input_settings given = {.command = "shrink"};
     campaign c = {.folder = args->value[FOUND] ? args->value[FOUND] : "found",
                   .json = args->value[JSON] != NULL,

@@ -37,29 +37,19 @@ static void print_result(const char *path, const merge_result *r)
 static int merge(const merge_file *files, uint32_t n, files_origin origin, const char *path,
                  bool quiet)
 {
-    files_stream stream;
     merge_result result = {0};
-    if (!files_stream_open(&stream, origin, path))
-        return cmd_write_failed(&stream.error);
-    /* What a device or a pipe has received cannot be taken back, so it gets only a whole one.
-     */
-    const bool through = !stream.temporary.len;
-    const trace_sink sink = files_stream_sink(&stream);
     sim_text whole = {0};
+    files_error error;
     ticker_start("merging into", path, &result.percent);
-    const bool merged =
-        trace_merge(files, n, through ? trace_text_sink(&whole) : sink, &result);
+    const bool merged = trace_merge(files, n, trace_text_sink(&whole), &result);
     ticker_stop();
-    if (merged && through)
-        sink.write(sink.self, whole.at, whole.len);
+    const bool is_written = merged && files_write(origin, path, whole.at, whole.len, &error);
     sim_text_free(&whole);
     load_print_trace_warning(files[result.warning_file].path, &result.warning);
-    if (!merged && !stream.failed) {
-        files_stream_discard(&stream);
+    if (!merged)
         return load_print_trace_error(files[result.file].path, &result.error);
-    }
-    if (!files_stream_close(&stream))
-        return cmd_write_failed(&stream.error);
+    if (!is_written)
+        return cmd_write_failed(&error);
     if (!quiet)
         print_result(path, &result);
     return CMD_OK;

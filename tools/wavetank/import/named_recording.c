@@ -1,6 +1,6 @@
 /* named_recording.c - see named_recording.h. */
 #include "tools/wavetank/import/named_recording.h"
-#include "tools/wavetank/cli/cmd.h"
+#include "tools/wavetank/cli/named_output.h"
 
 #include <jansson.h>
 #include <sys/stat.h>
@@ -18,6 +18,8 @@ static bool could_be_input(const char *path)
 
 int named_recording_check(const char *path)
 {
+    if (named_output_refuse_stdout(path) != CMD_OK)
+        return CMD_USAGE;
     struct stat status;
     if (!path || stat(path, &status) != 0 || !S_ISREG(status.st_mode) || !status.st_size ||
         !could_be_input(path))

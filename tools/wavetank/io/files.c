@@ -17,6 +17,7 @@ bool files_fail(files_error *error, const char *what, const char *path)
     int reason = errno;
     snprintf(error->text, sizeof error->text, "cannot %s %s: %s", what, *path ? path : "''",
              strerror(reason));
+    error->number = reason;
     error->too_large = error->refused = false;
     return false;
 }
@@ -82,6 +83,19 @@ bool files_is_unchanged(const struct stat *before, const struct stat *now)
     return before->st_ino == now->st_ino && before->st_size == now->st_size &&
            before->st_mtim.tv_sec == now->st_mtim.tv_sec &&
            before->st_mtim.tv_nsec == now->st_mtim.tv_nsec;
+}
+
+bool files_write_at(int fd, const char *bytes, size_t len, uint64_t offset)
+{
+    while (len) {
+        const ssize_t n = pwrite(fd, bytes, len, (off_t)offset);
+        if (n < 0)
+            return false;
+        bytes += n;
+        len -= (size_t)n;
+        offset += (uint64_t)n;
+    }
+    return true;
 }
 
 bool files_is_folder(const char *path)
@@ -202,12 +216,8 @@ static bool log_input(const char *path, files_error *error)
     return good;
 }
 
-bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
+bool files_read_output(const char *path, size_t max, sim_text *out, files_error *error)
 {
-    if (strcmp(path, "-") == 0)
-        return read_all(stdin, "standard input", max, out, error);
-    if (!log_input(path, error))
-        return false;
     if (files_is_folder(path)) {
         errno = EISDIR;
         return files_fail(error, "read", path);
@@ -221,6 +231,13 @@ bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
     bool good = large ? too_large(error, path, max) : read_all(f, path, max, out, error);
     fclose(f);
     return good;
+}
+
+bool files_read(const char *path, size_t max, sim_text *out, files_error *error)
+{
+    if (strcmp(path, "-") == 0)
+        return read_all(stdin, "standard input", max, out, error);
+    return log_input(path, error) && files_read_output(path, max, out, error);
 }
 
 /* ---- walking ---------------------------------------------------------------------- */

@@ -16,6 +16,7 @@
 
 typedef struct files_error {
     char text[1024];
+    int number;     /* errno, after files_fail() */
     bool too_large; /* of files_read() */
     bool refused;   /* of a write: it would have destroyed the user's bytes */
 } files_error;
@@ -26,6 +27,8 @@ bool files_fail(files_error *error, const char *what, const char *path);
 /* Reads a whole file ("-" is standard input) of at most max bytes into out; a file that is
  * larger is not read at all.  The path is appended to $WAVETANK_INPUT_LOG, if that is set. */
 bool files_read(const char *path, size_t max, sim_text *out, files_error *error);
+/* The same for a file that is no input of the command, and so is not logged. */
+bool files_read_output(const char *path, size_t max, sim_text *out, files_error *error);
 
 /* Files below a folder whose names end in suffix (or a file itself, whatever its name),
  * sorted by the bytes of their paths, so that the order is the same on every machine.
@@ -44,6 +47,9 @@ const char *files_irregular_kind(const char *path);
 void files_list_add(files_list *list, const char *path);
 bool files_list_has(const files_list *list, const char *path);
 void files_list_free(files_list *list);
+
+/* pwrite() until all is written.  False: errno says why.  Safe in a signal handler. */
+bool files_write_at(int fd, const char *bytes, size_t len, uint64_t offset);
 
 bool files_is_folder(const char *path);
 bool files_exists(const char *path);

@@ -48,6 +48,11 @@ static void add_body(const junit_case *test, sim_text *out)
     sim_text_format(out, "</%s>\n", tags[test->outcome]);
 }
 
+const char *junit_suite_name(const char *engine)
+{
+    return engine && strcmp(engine, "native") != 0 ? engine : "wavetank";
+}
+
 void junit_add(junit_suite *suite, const junit_case *test)
 {
     sim_text *out = &suite->cases;

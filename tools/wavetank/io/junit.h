@@ -30,6 +30,9 @@ typedef struct junit_suite {
     uint64_t us;
 } junit_suite;
 
+/* A CI system merges the cases of suites with one name, so each library has its own.  `engine`
+ * may be NULL. */
+const char *junit_suite_name(const char *engine);
 void junit_add(junit_suite *suite, const junit_case *test);
 /* Adds the property "wavetank.GROUPNAME". */
 void junit_add_count(junit_suite *suite, const char *group, const char *name, uint64_t n);

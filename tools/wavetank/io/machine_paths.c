@@ -5,6 +5,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
+#include "tools/wavetank/io/files.h"
 
 #include <ctype.h>
 #include <limits.h>
@@ -170,6 +171,60 @@ void machine_paths_remove(const char *text, const data_folders *data, sim_text *
 void machine_paths_filter(const void *data, const char *text, sim_text *out)
 {
     machine_paths_remove(text, data, out);
+}
+
+static files_list known_folders; /* each ends with a slash */
+
+static void know_spelling(const char *folder)
+{
+    sim_text path = {0};
+    files_join(&path, folder, "");
+    if (*folder == '/' && path.len > 1 && !files_list_has(&known_folders, path.at))
+        files_list_add(&known_folders, path.at);
+    sim_text_free(&path);
+}
+
+void machine_paths_know(const char *folder)
+{
+    char real[PATH_MAX];
+    if (!folder || !*folder)
+        return;
+    know_spelling(folder);
+    if (realpath(folder, real))
+        know_spelling(real);
+}
+
+static bool is_below_known(const char *path, size_t length)
+{
+    for (size_t i = 0; i < known_folders.n; i++) {
+        const size_t known = strlen(known_folders.at[i]);
+        if (length >= known && strncmp(path, known_folders.at[i], known) == 0)
+            return true;
+        if (length == known - 1 && strncmp(path, known_folders.at[i], length) == 0)
+            return true; /* the folder itself */
+    }
+    return false;
+}
+
+static void cut_if_known(const char *path, size_t length, const void *how, sim_text *out)
+{
+    if (is_below_known(path, length))
+        cut_in_text(path, length, how, out);
+    else
+        sim_text_add(out, path, length);
+}
+
+void machine_paths_filter_known(const void *data, const char *text, sim_text *out)
+{
+    static bool has_begun;
+    if (!has_begun) {
+        const char *temporary = getenv("TMPDIR");
+        machine_paths_know(".");
+        machine_paths_know(getenv("HOME"));
+        machine_paths_know(temporary && *temporary ? temporary : "/tmp");
+        has_begun = true;
+    }
+    cut_all(text, cut_if_known, data, out);
 }
 
 /* A path below the current folder stays usable, and so does that of an engine that

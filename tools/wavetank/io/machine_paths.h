@@ -2,7 +2,10 @@
  *
  * A stack has "/srv/anna/raft/log.go", which must become "…/log.go".  But a scenario may store
  * the key "/config/a", and the report is useless if that changes.  The two look alike, so the
- * scenario's commands decide: a folder that they name is published with them anyway. */
+ * scenario's commands decide: a folder that they name is published with them anyway.
+ *
+ * A trace is evidence, and "PUT /v1/kv/a" must stay in it.  So a trace loses only the folders
+ * that are known to be this machine's. */
 #ifndef TOOLS_IO_MACHINE_PATHS_H
 #define TOOLS_IO_MACHINE_PATHS_H
 #include "sim/base/text.h"
@@ -24,6 +27,11 @@ void data_folders_free(data_folders *folders);
 void machine_paths_remove(const char *text, const data_folders *data, sim_text *out);
 /* The same for a trace_text_filter, whose `self` is the data_folders. */
 void machine_paths_filter(const void *data, const char *text, sim_text *out);
+/* Another trace_text_filter.  It cuts only paths below the current folder, $HOME, $TMPDIR and
+ * the folders of machine_paths_know(). */
+void machine_paths_filter_known(const void *data, const char *text, sim_text *out);
+/* Adds a folder of this machine, such as an engine's, for the rest of the process. */
+void machine_paths_know(const char *folder);
 /* Appends a command that is to be typed in a folder with the engine's files. */
 void machine_paths_remove_from_command(const char *command, sim_text *out);
 

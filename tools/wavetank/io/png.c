@@ -1,6 +1,7 @@
 /* png.c - see png.h. */
 #include "tools/wavetank/io/png.h"
 #include "sim/os/run.h"
+#include "tools/wavetank/io/write_output.h"
 #include <string.h>
 #include <unistd.h>
 
@@ -52,7 +53,7 @@ static int keep(files_origin origin, const char *png, bool all_succeeded, files_
     unlink(scratch.at);
     int code = CMD_OK;
     if (drawn && (has_last || all_succeeded)) {
-        if (files_write(origin, png, bytes.at, bytes.len, &error))
+        if (output_write(origin, png, &bytes, &error))
             files_list_add(written, png);
         else
             code = cmd_write_failed(&error);
@@ -82,9 +83,13 @@ static int report_exit(int failed)
     return cmd_interrupted ? CMD_INTERRUPTED : failed ? CMD_SYSTEM : CMD_OK;
 }
 
-int png_convert(const char *svg, const char *result)
+int png_draw_as_pdf(const char *out, const files_list *svgs, files_list *written)
 {
-    os_running running = start_converter(svg, result);
+    sim_text pdf = {0};
+    files_join(&pdf, out, "picture.pdf");
+    os_running running = start_converter(svgs->at[0], pdf.at);
+    files_list_add(written, pdf.at);
+    sim_text_free(&pdf);
     return report_exit(finish(&running));
 }
 
@@ -119,7 +124,7 @@ int png_draw(const char *out, const files_list *svgs, files_list *written)
     for (size_t i = 0; i < svgs->n; i++) {
         sim_text png = {0};
         png_path(out, svgs->at[i], &png);
-        cmd_worsen(&code, keep(files_made_of(out, svgs->at[i]), png.at, !failed, written));
+        cmd_worsen(&code, keep(files_below(out), png.at, !failed, written));
         sim_text_free(&png);
     }
     return code;

@@ -105,6 +105,7 @@ bool cmd_write(int fd, const char *bytes, size_t len)
 }
 
 int cmd_stdout_errno;
+bool cmd_has_printed;
 
 static bool stream_write(int fd, const char *bytes, size_t len)
 {
@@ -118,6 +119,7 @@ static bool stream_write(int fd, const char *bytes, size_t len)
     text->len -= n;
     const bool good = cmd_write(fd, clean.at, clean.len);
     const int reason = errno;
+    cmd_has_printed |= fd == STDOUT_FILENO;
     if (!good && fd == STDOUT_FILENO)
         cmd_stdout_errno = reason;
     sim_text_free(&clean);

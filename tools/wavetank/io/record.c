@@ -18,7 +18,7 @@
 enum {
     FIELD_BYTES = SIM_DIGITS_HEX + 1,
     EARLIER_AT = FIELD_BYTES,
-    RUN_AT = 2 * FIELD_BYTES,
+    UNUSED_AT = 2 * FIELD_BYTES,
     PATH_AT = 3 * FIELD_BYTES,
     PIECE_BYTES = 16384,
     /* Locks are on single bytes of the file: this one for its lines, and later ones for runs.
@@ -30,22 +30,19 @@ enum {
 /* Where a path's line is.  The checksums are read anew each time. */
 typedef struct known_path {
     uint64_t path_hash, offset;
-    uint64_t run;
-    uint64_t previous_of_run; /* its path_hash, or 0 */
-    size_t name_at;           /* in `names` */
 } known_path;
 
 static struct {
     sim_text folder; /* with a slash at its end, unless it is empty */
     sim_text path;
-    int fd;
+    int fd, append_fd;
     struct stat opened;
     uint64_t known_bytes; /* the lines up to here are in the tables */
+    bool has_cut_line;    /* after them, as a full disk leaves it */
     sim_pool *pool;
-    sim_map paths;       /* of known_path */
-    sim_map last_of_run; /* from a run to a path_hash */
-    sim_text names;      /* the paths below the folder, each followed by a NUL */
-} record = {.fd = -1};
+    sim_map paths;  /* of known_path */
+    sim_text names; /* the paths below the folder, each followed by a NUL */
+} record = {.fd = -1, .append_fd = -1};
 
 /* ---- lines ------------------------------------------------------------------------------- */
 
@@ -77,7 +74,7 @@ static const char *below_folder(const char *path)
     return sim_starts_with(path, record.folder.at) ? path + record.folder.len : path;
 }
 
-static void remember(const char *name, size_t len, uint64_t run, uint64_t offset)
+static void remember(const char *name, size_t len, uint64_t offset)
 {
     const size_t name_at = record.names.len;
     sim_text_add(&record.names, name, len);
@@ -85,18 +82,29 @@ static void remember(const char *name, size_t len, uint64_t run, uint64_t offset
     sim_text_char(&record.names, '\0');
     const uint64_t path_hash = sim_hash_string(record.names.at + name_at);
     known_path *known = sim_map_place(record.pool, &record.paths, path_hash);
-    if (!known->offset) {
-        sim_map_item *last = sim_map_place(record.pool, &record.last_of_run, run);
-        *known = (known_path){path_hash, offset, run, last->value, name_at};
-        last->value = path_hash;
-    }
     known->offset = offset;
 }
 
-/* It skips what is no line of the record, such as the heading or a marker of git's merge. */
-static bool read_new_lines(uint64_t size)
+static void forget_lines(void)
 {
-    const size_t wanted = (size_t)(size - record.known_bytes);
+    if (record.pool)
+        sim_pool_free(record.pool);
+    record.pool = sim_pool_new(NULL);
+    record.paths = (sim_map){.item_bytes = sizeof(known_path)};
+    record.known_bytes = 0;
+    sim_text_clear(&record.names);
+}
+
+/* It skips what is no line of the record, such as the heading or a marker of git's merge. */
+static bool read_new_lines(void)
+{
+    struct stat status;
+    if (fstat(record.fd, &status) != 0)
+        return false;
+    if ((uint64_t)status.st_size < record.known_bytes)
+        forget_lines();
+    record.has_cut_line = false;
+    const size_t wanted = (size_t)((uint64_t)status.st_size - record.known_bytes);
     if (!wanted)
         return true;
     char *bytes = sim_alloc(wanted + 1);
@@ -106,11 +114,11 @@ static bool read_new_lines(uint64_t size)
         const bool has_cr = end > line && end[-1] == '\r'; /* see record_checksum_with_lf() */
         const size_t len = (size_t)(end - line) - has_cr;
         if (len > PATH_AT && has_fields(line))
-            remember(line + PATH_AT, len - PATH_AT, strtoull(line + RUN_AT, NULL, 16),
-                     record.known_bytes);
+            remember(line + PATH_AT, len - PATH_AT, record.known_bytes);
         record.known_bytes += (uint64_t)(end + 1 - line);
         line = end + 1;
     }
+    record.has_cut_line = line < bytes + n;
     free(bytes);
     return n >= 0;
 }
@@ -124,38 +132,25 @@ record_line record_find(const char *path)
         return (record_line){0};
     return (record_line){.checksum = strtoull(fields, NULL, 16),
                          .earlier = strtoull(fields + EARLIER_AT, NULL, 16),
-                         .run = known->run,
                          .offset = known->offset};
 }
 
-static bool write_at(int fd, const char *bytes, size_t len, uint64_t offset)
+/* O_APPEND keeps the lines of parallel processes apart, also where locks do not work.  So only
+ * the file tells where the line has landed. */
+static bool append_line(const char *fields, const char *path, record_line *line)
 {
-    while (len) {
-        const ssize_t n = pwrite(fd, bytes, len, (off_t)offset);
-        if (n < 0)
-            return false;
-        bytes += n;
-        len -= (size_t)n;
-        offset += (uint64_t)n;
-    }
-    return true;
-}
-
-/* A line that a full disk has cut has no newline, so the next one takes its place. */
-static bool append_line(const char *fields, const char *name, record_line *line)
-{
-    sim_text text = sim_text_of(record.known_bytes ? "" : HEADING);
+    sim_text text = sim_text_of(record.has_cut_line ? "\n" : "");
+    sim_text_put(&text, record.known_bytes ? "" : HEADING);
     const size_t line_at = text.len;
     sim_text_add(&text, fields, PATH_AT);
-    sim_text_put(&text, name);
+    sim_text_put(&text, below_folder(path));
     replace_bytes(text.at + line_at, text.len - line_at, '\n', '\0');
     sim_text_char(&text, '\n');
-    const bool good = write_at(record.fd, text.at, text.len, record.known_bytes);
-    if (good) {
-        line->offset = record.known_bytes + line_at;
-        remember(name, strlen(name), line->run, line->offset);
-        record.known_bytes += text.len;
-    }
+    errno = ENOSPC; /* a short write sets none */
+    const bool good =
+        write(record.append_fd, text.at, text.len) == (ssize_t)text.len && read_new_lines();
+    if (good)
+        line->offset = record_find(path).offset;
     sim_text_free(&text);
     return good;
 }
@@ -165,22 +160,19 @@ bool record_store(const char *path, record_line *line)
     char fields[PATH_AT];
     put_field(line->checksum, fields);
     put_field(line->earlier, fields + EARLIER_AT);
-    put_field(line->run, fields + RUN_AT);
+    put_field(0, fields + UNUSED_AT);
     if (line->offset)
-        return write_at(record.fd, fields, RUN_AT, line->offset);
-    return append_line(fields, below_folder(path), line);
+        return files_write_at(record.fd, fields, UNUSED_AT, line->offset);
+    return append_line(fields, path, line);
 }
 
-void record_list(uint64_t run, files_list *paths)
+void record_list(files_list *paths)
 {
-    const sim_map_item *last = sim_map_find(&record.last_of_run, run);
     sim_text path = {0};
-    for (uint64_t path_hash = last ? last->value : 0; path_hash;) {
-        const known_path *known = sim_map_find(&record.paths, path_hash);
+    for (size_t at = 0; at < record.names.len; at += strlen(record.names.at + at) + 1) {
         sim_text_set(&path, record.folder.at);
-        sim_text_put(&path, record.names.at + known->name_at);
+        sim_text_put(&path, record.names.at + at);
         files_list_add(paths, path.at);
-        path_hash = known->previous_of_run;
     }
     sim_text_free(&path);
 }
@@ -188,7 +180,7 @@ void record_list(uint64_t run, files_list *paths)
 /* ---- locks ------------------------------------------------------------------------------- */
 
 /* These locks end with their process, and a forked worker does not inherit them.  On a file
- * system without locks, the record still serves one process at a time. */
+ * system without locks, the record still serves processes that write different files. */
 static void set_lock(int fd, short type, off_t first, off_t count)
 {
     struct flock lock = {
@@ -197,17 +189,6 @@ static void set_lock(int fd, short type, off_t first, off_t count)
     while (fcntl(fd, F_SETLKW, &lock) != 0 && errno == EINTR)
         continue;
     errno = saved;
-}
-
-static void forget_lines(void)
-{
-    if (record.pool)
-        sim_pool_free(record.pool);
-    record.pool = sim_pool_new(NULL);
-    record.paths = (sim_map){.item_bytes = sizeof(known_path)};
-    record.last_of_run = (sim_map){.item_bytes = sizeof(sim_map_item)};
-    record.known_bytes = 0;
-    sim_text_clear(&record.names);
 }
 
 /* A user may remove the folder at any time, for example during `run --watch`. */
@@ -228,9 +209,13 @@ bool record_open(const char *folder, bool creates)
         return true;
     if (record.fd >= 0)
         close(record.fd);
+    if (record.append_fd >= 0)
+        close(record.append_fd);
     forget_lines();
     record.fd = open(record.path.at, O_RDWR | O_CLOEXEC | (creates ? O_CREAT : 0), 0666);
-    return record.fd >= 0 && fstat(record.fd, &record.opened) == 0;
+    record.append_fd =
+        record.fd < 0 ? -1 : open(record.path.at, O_WRONLY | O_APPEND | O_CLOEXEC);
+    return record.append_fd >= 0 && fstat(record.fd, &record.opened) == 0;
 }
 
 bool record_lock(const char *folder, bool creates)
@@ -238,10 +223,7 @@ bool record_lock(const char *folder, bool creates)
     if (!record_open(folder, creates))
         return false;
     set_lock(record.fd, F_WRLCK, LINES_LOCK, 1);
-    const off_t size = lseek(record.fd, 0, SEEK_END);
-    if (size >= 0 && (uint64_t)size < record.known_bytes)
-        forget_lines();
-    if (size >= 0 && read_new_lines((uint64_t)size))
+    if (read_new_lines())
         return true;
     record_unlock();
     return false;
@@ -309,10 +291,10 @@ void record_renew(const char *record_path, uint64_t offset, uint64_t checksum)
     const int fd = open(record_path, O_RDWR | O_CLOEXEC);
     if (fd < 0)
         return;
-    char fields[RUN_AT];
+    char fields[UNUSED_AT];
     put_field(checksum, fields);
     set_lock(fd, F_WRLCK, LINES_LOCK, 1);
     if (pread(fd, fields + EARLIER_AT, FIELD_BYTES, (off_t)offset) == FIELD_BYTES)
-        write_at(fd, fields, sizeof fields, offset);
+        files_write_at(fd, fields, sizeof fields, offset);
     close(fd);
 }

@@ -1,13 +1,14 @@
-/* record.h - the record of what Wavetank has written below a folder, such as that of --out.
+/* record.h - the record of what Wavetank has written below a folder, such as that of --out.  It
+ * has the files that cannot hold a checksum of their own (stamp.h): traces, tables and JSON.
  *
  * It is the hidden file .wavetank-written in that folder, with one line for each path:
  *
- *     CHECKSUM         EARLIER          RUN              PATH
- *     9f0c21d6a4b37e58 51e7a0c2d9f84b36 c2a95d0e7b1f6843 svg/x_1.svg
+ *     CHECKSUM         EARLIER          UNUSED           PATH
+ *     9f0c21d6a4b37e58 0000000000000000 0000000000000000 csv/x.csv
  *
- * A line is updated before its file is renamed into place.  EARLIER is the checksum of the file
- * that is being replaced, so the record is true whenever the process ends.  A checksum of 0
- * means no file.  RUN is a hash of the name of the run that the file shows, or 0.
+ * A line is updated before its file is renamed into place.  Until then, EARLIER is the checksum
+ * of the file that is being replaced, so the record is true whenever the process ends.  A
+ * checksum of 0 means no file.
  *
  * A line never moves, and only its two checksums change.  So parallel processes read only the
  * lines that are new to them, and a signal handler can update a line.
@@ -23,7 +24,7 @@
 #define RECORD_NAME ".wavetank-written"
 
 typedef struct record_line {
-    uint64_t checksum, earlier, run;
+    uint64_t checksum, earlier;
     uint64_t offset; /* in the record's file; 0: the path has no line */
 } record_line;
 
@@ -38,8 +39,8 @@ void record_unlock(void);
 record_line record_find(const char *path);
 /* Sets the two checksums.  If the path has no line, it adds one, and sets line->offset. */
 bool record_store(const char *path, record_line *line);
-/* Appends the paths that were ever recorded for this run. */
-void record_list(uint64_t run, files_list *paths);
+/* Appends the paths that were ever recorded. */
+void record_list(files_list *paths);
 
 /* Waits until no other process holds this run in the record that was opened last.  With run 0
  * it waits for all runs.  Call it without the lock. */

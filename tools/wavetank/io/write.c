@@ -20,6 +20,7 @@ enum {
     LINKS_MAX = 40,
     NAMES_MAX = 1000, /* temporary names to try */
     PERMISSIONS = 0777,
+    MODE_BITS = 07777,
 };
 
 /* ---- paths ------------------------------------------------------------------------------- */
@@ -123,6 +124,15 @@ static presence find_target(const char *path, sim_text *target, struct stat *sta
     return SPECIAL;
 }
 
+bool files_is_stream(const char *path)
+{
+    sim_text target = {0};
+    struct stat status;
+    const bool is_special = find_target(path, &target, &status) == SPECIAL;
+    sim_text_free(&target);
+    return is_special && !files_is_folder(path);
+}
+
 static bool has_bytes(const char *path)
 {
     struct stat status;
@@ -136,30 +146,13 @@ files_origin files_below(const char *folder)
     return (files_origin){.folder = folder};
 }
 
-files_origin files_of_run(const char *folder, const char *name)
-{
-    return (files_origin){folder, sim_hash_string(name) | 1};
-}
-
-files_origin files_made_of(const char *folder, const char *source)
-{
-    files_origin origin = files_below(folder);
-    if (record_lock(folder, /*creates=*/false)) {
-        origin.run = record_find(source).run;
-        record_unlock();
-    }
-    return origin;
-}
-
 files_origin files_named_or_below(const char *named, const char *folder)
 {
     return named ? FILES_NAMED : files_below(folder);
 }
 
-typedef enum ownership { NO_BYTES, OURS, EDITED, UNRECORDED, UNREADABLE } ownership;
-
 typedef struct occupant { /* of a path */
-    ownership owner;
+    files_owner owner;
     uint64_t checksum; /* 0 without bytes */
     record_line line;
 } occupant;
@@ -167,28 +160,29 @@ typedef struct occupant { /* of a path */
 /* It needs the record's lock.  `known` may be NULL. */
 static occupant find_occupant(const char *path, const files_checksum *known)
 {
-    occupant found = {.owner = NO_BYTES, .line = record_find(path)};
+    occupant found = {.owner = FILES_NO_BYTES, .line = record_find(path)};
     struct stat status;
     if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || status.st_size == 0)
         return found;
     const bool is_known = known && known->value && files_is_unchanged(&known->status, &status);
     found.checksum = is_known ? known->value : record_checksum(path);
     if (!found.checksum)
-        found.owner = UNREADABLE;
+        found.owner = FILES_UNREADABLE;
     else if (found.checksum == found.line.checksum || found.checksum == found.line.earlier)
-        found.owner = OURS;
+        found.owner = FILES_OURS;
     else if (!found.line.checksum)
-        found.owner = UNRECORDED;
+        found.owner = FILES_UNKNOWN;
     else
-        found.owner = record_checksum_with_lf(path) == found.line.checksum ? OURS : EDITED;
+        found.owner =
+            record_checksum_with_lf(path) == found.line.checksum ? FILES_OURS : FILES_EDITED;
     return found;
 }
 
-static bool can_give_way(const char *path, ownership owner, files_error *error)
+bool files_can_give_way(const char *path, files_owner owner, files_error *error)
 {
-    if (owner == UNREADABLE)
+    if (owner == FILES_UNREADABLE)
         return files_fail(error, "check the contents of", path);
-    if (owner != EDITED)
+    if (owner != FILES_EDITED)
         return true;
     *error = (files_error){.refused = true};
     (void)snprintf(error->text, sizeof error->text,
@@ -204,31 +198,74 @@ static bool is_no_folder(const char *path, files_error *error)
     return files_fail(error, "write", path);
 }
 
+files_owner files_recorded_owner(const char *folder, const char *path)
+{
+    if (!record_lock(folder, /*creates=*/false))
+        return has_bytes(path) ? FILES_UNKNOWN : FILES_NO_BYTES;
+    const files_owner owner = find_occupant(path, NULL).owner;
+    record_unlock();
+    return owner;
+}
+
+/* access() alone would let root write any file. */
+static bool is_writable(const char *path, files_error *error)
+{
+    struct stat status;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode))
+        return true;
+    if (status.st_mode & (S_IWUSR | S_IWGRP | S_IWOTH) && access(path, W_OK) == 0)
+        return true;
+    *error = (files_error){.refused = true};
+    (void)snprintf(error->text, sizeof error->text,
+                   "the new file would overwrite %.900s, which is read-only", path);
+    return false;
+}
+
 bool files_may_write(files_origin origin, const char *path, files_error *error)
 {
     if (!is_no_folder(path, error))
         return false;
-    if (!origin.folder || !record_lock(origin.folder, /*creates=*/false))
+    if (origin.is_named)
+        return is_writable(path, error);
+    return !origin.folder ||
+           files_can_give_way(path, files_recorded_owner(origin.folder, path), error);
+}
+
+/* No program takes a file with this ending for a trace or a page.  An empty file reserves the
+ * name, so that two commands cannot choose the same one. */
+static bool move_aside(const char *path, sim_text *aside, files_error *error)
+{
+    sim_text_format(aside, "%s.old", path);
+    int fd = -1;
+    for (unsigned number = 2;
+         (fd = open(aside->at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666)) < 0 &&
+         errno == EEXIST;
+         number++) {
+        sim_text_clear(aside);
+        sim_text_format(aside, "%s.old.%u", path, number);
+    }
+    if (fd >= 0 && close(fd) == 0 && rename(path, aside->at) == 0)
         return true;
-    const bool may = can_give_way(path, find_occupant(path, NULL).owner, error);
-    record_unlock();
-    return may;
+    files_fail(error, "move aside", path);
+    if (fd >= 0)
+        unlink(aside->at);
+    sim_text_free(aside);
+    return false;
 }
 
 static sim_text moved; /* "a to a.old, b to b.old" */
 
-/* No program takes a file with this ending for a trace or a page. */
-static bool move_aside(const char *path, files_error *error)
+static void note_move(const char *path, const char *aside)
 {
-    sim_text aside = sim_text_formatted("%s.old", path);
-    struct stat status;
-    for (unsigned number = 2; lstat(aside.at, &status) == 0; number++) {
-        sim_text_clear(&aside);
-        sim_text_format(&aside, "%s.old.%u", path, number);
-    }
-    const bool good = rename(path, aside.at) == 0 || files_fail(error, "move aside", path);
+    sim_text_format(&moved, "%s%s to %s", moved.len ? ", " : "", path, aside);
+}
+
+bool files_move_aside(const char *path, files_error *error)
+{
+    sim_text aside = {0};
+    const bool good = move_aside(path, &aside, error);
     if (good)
-        sim_text_format(&moved, "%s%s to %s", moved.len ? ", " : "", path, aside.at);
+        note_move(path, aside.at);
     sim_text_free(&aside);
     return good;
 }
@@ -243,12 +280,20 @@ void files_say_moved(sim_text *out)
 
 /* ---- removing ---------------------------------------------------------------------------- */
 
-void files_list_of_run(files_origin origin, files_list *paths)
+void files_remove_needless_record(const char *folder, files_needs_record *needs,
+                                  const void *self)
 {
-    if (record_lock(origin.folder, /*creates=*/false)) {
-        record_list(origin.run, paths);
-        record_unlock();
-    }
+    if (!record_lock(folder, /*creates=*/false))
+        return;
+    files_list paths = {0};
+    record_list(&paths);
+    bool is_needed = false;
+    for (size_t i = 0; i < paths.n && !is_needed; i++)
+        is_needed = has_bytes(paths.at[i]) && needs(self, paths.at[i]);
+    if (!is_needed)
+        (void)files_delete(folder, RECORD_NAME, &(files_error){0}); /* it does no harm either */
+    record_unlock();
+    files_list_free(&paths);
 }
 
 bool files_remove(const char *folder, const char *path)
@@ -258,7 +303,7 @@ bool files_remove(const char *folder, const char *path)
         !record_lock(folder, /*creates=*/false))
         return false;
     const occupant old = find_occupant(path, NULL);
-    const bool is_gone = old.owner == OURS && unlink(path) == 0;
+    const bool is_gone = old.owner == FILES_OURS && unlink(path) == 0;
     if (is_gone)
         record_store(path, &(record_line){.offset = old.line.offset});
     record_unlock();
@@ -282,10 +327,10 @@ bool files_delete(const char *folder, const char *relative, files_error *error)
 
 /* ---- parallel commands ------------------------------------------------------------------- */
 
-void files_hold(files_origin origin)
+void files_hold(const char *folder, const char *name)
 {
-    if (record_open(origin.folder, /*creates=*/false))
-        record_hold_run(origin.run);
+    if (record_open(folder, /*creates=*/false))
+        record_hold_run(name ? sim_hash_string(name) | 1 : 0);
 }
 
 void files_release(void)
@@ -321,6 +366,14 @@ static int create_temporary(files_stream *s, mode_t mode)
     return fd;
 }
 
+/* False: the owner differs.  Some file systems have neither owners nor permissions. */
+static bool take_owner_and_mode(int fd, const struct stat *old)
+{
+    const bool has_owner = fchown(fd, old->st_uid, old->st_gid) == 0;
+    (void)fchmod(fd, old->st_mode & (has_owner ? MODE_BITS : PERMISSIONS));
+    return has_owner;
+}
+
 /* Folders are made when they turn out to be missing, which is seldom. */
 static FILE *open_temporary(files_stream *s, const struct stat *old)
 {
@@ -330,8 +383,11 @@ static FILE *open_temporary(files_stream *s, const struct stat *old)
         s->failed = !files_make_folder_of(s->target.at, &s->error);
         fd = s->failed ? -1 : create_temporary(s, mode);
     }
-    if (fd >= 0 && old)
-        (void)fchmod(fd, mode); /* undoes the umask; some file systems have no permissions */
+    if (fd >= 0 && old && !take_owner_and_mode(fd, old) && s->origin.is_named) {
+        close(fd);
+        errno = EPERM;
+        return NULL;
+    }
     FILE *file = fd < 0 ? NULL : fdopen(fd, "wb");
     if (fd >= 0 && !file)
         close(fd);
@@ -359,7 +415,7 @@ static FILE *open_descriptor(const char *path, const char *target)
     return file;
 }
 
-bool files_stream_open(files_stream *s, files_origin origin, const char *path)
+static bool open_stream(files_stream *s, files_origin origin, const char *path)
 {
     *s = (files_stream){.origin = origin};
     s->failed = !is_no_folder(path, &s->error);
@@ -384,6 +440,11 @@ bool files_stream_open(files_stream *s, files_origin origin, const char *path)
     return !s->failed;
 }
 
+bool files_stream_open(files_stream *s, const char *folder, const char *path)
+{
+    return open_stream(s, files_below(folder), path);
+}
+
 /* Frees the stream's path for a file with this checksum, or 0 if that is not known yet, and
  * records it.  Nothing is lost with an equal file, so that never stops it.  It needs the
  * record's lock. */
@@ -391,23 +452,22 @@ static bool claim(files_stream *s, uint64_t checksum, record_line *line, files_e
 {
     const char *path = s->path.at;
     occupant old = find_occupant(path, &s->old);
-    s->is_unchanged = old.owner == OURS && old.checksum == checksum;
+    s->is_unchanged = old.owner == FILES_OURS && old.checksum == checksum;
     if (checksum && old.checksum == checksum)
-        old.owner = OURS;
-    if (!can_give_way(path, old.owner, error))
+        old.owner = FILES_OURS;
+    if (!files_can_give_way(path, old.owner, error))
         return false;
-    if (old.owner == UNRECORDED) {
-        if (!move_aside(path, error))
+    if (old.owner == FILES_UNKNOWN) {
+        if (!move_aside(path, &s->aside, error))
             return false;
         sim_text_set(&s->target, path); /* if it was a link, the link has moved */
         s->replaces = false;
     }
     *line = old.line;
-    if (!checksum && line->offset && old.checksum == line->checksum)
+    if (line->offset && old.checksum == line->checksum && (!checksum || s->is_unchanged))
         return true; /* the line is right as it is */
-    const uint64_t earlier = old.owner == OURS ? old.checksum : 0;
-    *line =
-        (record_line){checksum ? checksum : earlier, earlier, s->origin.run, old.line.offset};
+    const uint64_t earlier = old.owner == FILES_OURS ? old.checksum : 0;
+    *line = (record_line){checksum ? checksum : earlier, earlier, old.line.offset};
     return record_store(path, line) || files_fail(error, "write", path);
 }
 
@@ -419,9 +479,9 @@ static bool lock_record_of(const files_stream *s, files_error *error)
 
 /* A signal handler cannot move a file aside or add a line to the record, so that is done now.
  */
-bool files_stream_open_trace(files_stream *s, files_origin origin, const char *path)
+bool files_stream_open_trace(files_stream *s, const char *folder, const char *path)
 {
-    if (!files_stream_open(s, origin, path) || !s->temporary.len)
+    if (!files_stream_open(s, folder, path) || !s->temporary.len)
         return !s->failed;
     record_line line = {0};
     sigset_t before;
@@ -433,7 +493,7 @@ bool files_stream_open_trace(files_stream *s, files_origin origin, const char *p
     }
     s->keep_if_cut = !s->failed;
     if (s->keep_if_cut)
-        unfinished_keep(s->target.at, origin.folder, line.offset);
+        unfinished_keep(s->target.at, folder, line.offset);
     sigprocmask(SIG_SETMASK, &before, NULL);
     if (s->failed)
         files_stream_discard(s);
@@ -460,11 +520,31 @@ static bool put_in_place(files_stream *s, files_error *error)
 {
 #ifdef RENAME_EXCHANGE
     s->has_exchanged =
-        s->origin.folder && s->replaces &&
+        !s->origin.is_named && s->replaces &&
         renameat2(AT_FDCWD, s->temporary.at, AT_FDCWD, s->target.at, RENAME_EXCHANGE) == 0;
 #endif
     return s->has_exchanged || rename(s->temporary.at, s->target.at) == 0 ||
            files_fail(error, "write", s->path.at);
+}
+
+/* Then the line depends only on the file, and a repeated run does not change it. */
+static void forget_earlier(const char *path, record_line line)
+{
+    if (!line.earlier)
+        return;
+    line.earlier = 0;
+    (void)record_store(path, &line); /* the line is true without this too */
+}
+
+/* A trace's old file is moved aside before the new bytes are known.  They may be the same. */
+static void drop_equal_aside(files_stream *s, uint64_t checksum)
+{
+    struct stat status;
+    if (!s->aside.len || s->old.value != checksum || lstat(s->aside.at, &status) != 0 ||
+        !S_ISREG(status.st_mode) || unlink(s->aside.at) != 0)
+        return;
+    sim_text_free(&s->aside);
+    s->is_unchanged = true;
 }
 
 static bool record_and_put_in_place(files_stream *s, files_error *error)
@@ -478,6 +558,10 @@ static bool record_and_put_in_place(files_stream *s, files_error *error)
         return false;
     record_line line;
     const bool good = claim(s, checksum, &line, error) && put_in_place(s, error);
+    if (good) {
+        forget_earlier(s->path.at, line);
+        drop_equal_aside(s, checksum);
+    }
     record_unlock();
     return good;
 }
@@ -506,21 +590,13 @@ static bool lock_record_above(const char *path)
     return is_locked;
 }
 
-/* If a named file takes the place of a recorded one, the record follows.  Otherwise the next
- * run would take it for the user's edit. */
-static bool put_named_in_place(files_stream *s, files_error *error)
+bool files_is_recorded_above(const char *path)
 {
-    char path[PATH_MAX];
-    if (!realpath(s->target.at, path) || !lock_record_above(path))
-        return put_in_place(s, error);
-    const occupant old = find_occupant(path, NULL);
-    record_line line = {.checksum = record_checksum_of(&s->written),
-                        .earlier = old.owner == OURS ? old.checksum : 0,
-                        .offset = old.line.offset};
-    const bool good = (record_store(path, &line) || files_fail(error, "write", s->path.at)) &&
-                      put_in_place(s, error);
-    record_unlock();
-    return good;
+    char real[PATH_MAX];
+    const bool is_recorded = realpath(path, real) && lock_record_above(real);
+    if (is_recorded)
+        record_unlock();
+    return is_recorded;
 }
 
 /* Returns whether the temporary file is gone.  An earlier error of the stream stays. */
@@ -530,7 +606,7 @@ static bool keep(files_stream *s)
         return false;
     files_error error;
     const bool is_placed =
-        s->origin.folder ? record_and_put_in_place(s, &error) : put_named_in_place(s, &error);
+        s->origin.folder ? record_and_put_in_place(s, &error) : put_in_place(s, &error);
     if (!is_placed && !s->failed)
         s->error = error;
     s->failed |= !is_placed;
@@ -550,6 +626,9 @@ static bool finish(files_stream *s, bool keeps)
         unfinished_end();
         sigprocmask(SIG_SETMASK, &before, NULL);
     }
+    if (s->aside.len)
+        note_move(s->path.at, s->aside.at);
+    sim_text_free(&s->aside);
     sim_text_free(&s->path);
     sim_text_free(&s->target);
     sim_text_free(&s->temporary);
@@ -576,21 +655,89 @@ bool files_renew_if_same(const char *folder, const char *path, const char *bytes
     record_unlock();
     sim_hash_stream new_bytes = {0};
     sim_hash_stream_add(&new_bytes, bytes, len);
-    return old.owner == OURS && old.checksum == record_checksum_of(&new_bytes) &&
+    return old.owner == FILES_OURS && old.checksum == record_checksum_of(&new_bytes) &&
            utimensat(AT_FDCWD, path, NULL, 0) == 0;
 }
 
-bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
-                 files_error *error)
+static bool replace(files_origin origin, const char *path, const char *bytes, size_t len,
+                    files_error *error)
 {
     files_stream s;
-    if (files_stream_open(&s, origin, path)) {
+    if (open_stream(&s, origin, path)) {
         stream_write(&s, bytes, len);
         files_stream_close(&s);
     }
     if (s.failed)
         *error = s.error;
     return !s.failed;
+}
+
+/* The file grows first, so a full disk leaves the old bytes. */
+static bool write_in_place(const char *path, const char *bytes, size_t len, size_t old_len,
+                           files_error *error)
+{
+    const size_t head = len < old_len ? len : old_len;
+    const int fd = open(path, O_WRONLY | O_CLOEXEC);
+    const bool is_written = fd >= 0 && files_write_at(fd, bytes + head, len - head, head) &&
+                            files_write_at(fd, bytes, head, 0);
+    if (!is_written)
+        files_fail(error, "write", path);
+    if (fd < 0)
+        return false;
+    const bool is_cut = ftruncate(fd, (off_t)(is_written ? len : old_len)) == 0;
+    const bool is_closed = close(fd) == 0;
+    return is_written && ((is_cut && is_closed) || files_fail(error, "write", path));
+}
+
+/* The folder is closed, the file is a mount or another user's, or it has another name too. */
+static bool replace_or_overwrite(const char *path, const char *bytes, size_t len,
+                                 files_error *error)
+{
+    struct stat old;
+    if (files_is_stream(path) || stat(path, &old) != 0)
+        return replace(FILES_NAMED, path, bytes, len, error);
+    if (old.st_nlink == 1) {
+        if (replace(FILES_NAMED, path, bytes, len, error))
+            return true;
+        const int why = error->number;
+        if (why != EACCES && why != EPERM && why != EROFS && why != EBUSY && why != EXDEV)
+            return false;
+    }
+    return write_in_place(path, bytes, len, (size_t)old.st_size, error);
+}
+
+/* It needs the record's lock, and gives that up. */
+static void store_checksum(const char *path)
+{
+    (void)record_store(path, &(record_line){.checksum = record_checksum(path),
+                                            .offset = record_find(path).offset});
+    record_unlock();
+}
+
+void files_record(const char *folder, const char *path)
+{
+    if (!files_is_stream(path) && record_lock(folder, /*creates=*/true))
+        store_checksum(path);
+}
+
+/* If a named file takes the place of a recorded one, the record follows.  Otherwise the next
+ * run would take it for the user's edit. */
+static void let_record_follow(const char *path)
+{
+    char real[PATH_MAX];
+    if (!files_is_stream(path) && realpath(path, real) && lock_record_above(real))
+        store_checksum(real);
+}
+
+bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
+                 files_error *error)
+{
+    if (!origin.is_named)
+        return replace(origin, path, bytes, len, error);
+    if (!files_may_write(origin, path, error) || !replace_or_overwrite(path, bytes, len, error))
+        return false;
+    let_record_follow(path);
+    return true;
 }
 
 bool files_create(const char *path, const char *bytes, size_t len, files_error *error)

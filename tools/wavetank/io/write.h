@@ -1,22 +1,25 @@
 /* write.h - the only way in which Wavetank writes or removes a file.
  *
- * Wavetank replaces or removes only bytes that it has written.  It knows them by the record in
- * the folder of its outputs (record.h).  If a regular file that is not empty is in the way:
+ * Wavetank replaces or removes only bytes that it has written.  Pictures and pages carry their
+ * own checksum (write_output.h), and so do scenarios (write_scenario.h).  It knows other files
+ * by the record in the folder of its outputs (record.h).  If a regular file that is not empty
+ * is in the way:
  *
  *     it is recorded, and unchanged     it is replaced
  *     it is recorded, and was edited    the call fails with error->refused
  *     it is not recorded                it is moved to NAME.old; see files_say_moved()
  *
- *     if (!files_write(files_of_run("out", "x"), "out/csv/x.csv", csv.at, csv.len, &error))
+ *     if (!files_write(files_below("out"), "out/csv/x.csv", csv.at, csv.len, &error))
  *         return cmd_write_failed(&error);
  *
  * The exception is a file that the command line names, which is replaced and not recorded.
- * If it was recorded before, it stays so, with its new checksum.
- * Scenarios leave their folders, so they carry a checksum of their own (write_scenario.h).
+ * If it was recorded before, it stays so, with its new checksum.  The result is that of the
+ * shell's `>`, except that a read-only file is refused to root too.
  *
  * - The bytes go to a hidden temporary file in the same folder, which is then renamed.  Readers
  *   see the old file or the new one, and of concurrent writers the last one wins.
- * - The permissions of the old file stay.  A symbolic link stays, and its target is replaced.
+ * - The owner and the mode of the old file stay.  A symbolic link stays, and its target is
+ *   replaced.  A named file is written in place if a rename would differ, as for a hard link.
  * - Devices, pipes and /dev/stdout are written through.  Missing folders are made.
  *
  * A process writes one file at a time.  Nothing is synced: this protects against a failing
@@ -30,18 +33,16 @@
 /* The default of --out.  It gets a .gitignore when it is made. */
 #define FILES_OUT "out"
 
-/* Where a file is recorded. */
+/* Why a file may be replaced. */
 typedef struct files_origin {
-    const char *folder; /* with which the file's path begins; NULL: the command line names it */
-    uint64_t run;       /* that the file shows, or 0 */
+    const char
+        *folder;   /* that has the record, and with which the file's path begins; or NULL */
+    bool is_named; /* by the command line */
 } files_origin;
 
-#define FILES_NAMED ((files_origin){0})
-/* For a file that shows no single run. */
+#define FILES_NAMED   ((files_origin){.is_named = true})
+#define FILES_CHECKED ((files_origin){0}) /* the caller has examined what is in the way */
 files_origin files_below(const char *folder);
-files_origin files_of_run(const char *folder, const char *name);
-/* For a file that is made of a recorded one. */
-files_origin files_made_of(const char *folder, const char *source);
 /* For the value of an option such as --html, or NULL if the file has its usual place. */
 files_origin files_named_or_below(const char *named, const char *folder);
 
@@ -58,19 +59,42 @@ bool files_create(const char *path, const char *bytes, size_t len, files_error *
  * since the last call, if there are any. */
 void files_say_moved(sim_text *out);
 
-/* Appends the paths that were ever written for a run.  Some may be gone, or edited. */
-void files_list_of_run(files_origin origin, files_list *paths);
 /* Removes a regular file if it is recorded and unchanged.  Returns whether it did. */
 bool files_remove(const char *folder, const char *path);
 
-/* Waits until no other process holds the run, and holds it.  So two commands cannot mix their
- * files of one run.  An origin without a run holds all runs of its folder. */
-void files_hold(files_origin origin);
+/* Waits until no other process holds the run with this name, and holds it.  So two commands
+ * cannot mix their files of one run.  Without a name, it holds all runs of the folder. */
+void files_hold(const char *folder, const char *name);
 void files_release(void);
 
 /* Removes a file below a folder, and the folders between them that become empty.  Only for a
  * file whose whole text the caller has recognized or copied. */
 bool files_delete(const char *folder, const char *relative, files_error *error);
+
+/* ---- for a caller that examines what is in the way --------------------------------------- */
+
+typedef enum files_owner {
+    FILES_NO_BYTES, /* nothing, an empty file, a device or a pipe */
+    FILES_OURS,
+    FILES_EDITED,
+    FILES_UNKNOWN,
+    FILES_UNREADABLE
+} files_owner;
+
+/* What the folder's record says about a file. */
+files_owner files_recorded_owner(const char *folder, const char *path);
+/* Records a file that was written as FILES_CHECKED.  A failure costs only that knowledge. */
+void files_record(const char *folder, const char *path);
+/* Whether the record of any folder above the file has a checksum for it. */
+bool files_is_recorded_above(const char *path);
+/* False for an edited or unreadable file, with the reason. */
+bool files_can_give_way(const char *path, files_owner owner, files_error *error);
+/* Renames the file to the first free one of PATH.old, PATH.old.2, …  See files_say_moved(). */
+bool files_move_aside(const char *path, files_error *error);
+/* Removes the folder's record unless one of its paths still needs it. */
+typedef bool files_needs_record(const void *self, const char *path);
+void files_remove_needless_record(const char *folder, files_needs_record *needs,
+                                  const void *self);
 
 /* ---- a file that is written piece by piece ----------------------------------------------- */
 
@@ -85,6 +109,7 @@ typedef struct files_stream {
     sim_text path;      /* as it was given */
     sim_text target;    /* the same after symbolic links */
     sim_text temporary; /* empty: the target is written through */
+    sim_text aside;     /* where an unrecorded old file has gone */
     files_origin origin;
     sim_hash_stream written;
     files_checksum old; /* of the file that it replaces */
@@ -97,10 +122,11 @@ typedef struct files_stream {
     files_error error; /* why, when failed */
 } files_stream;
 
-bool files_stream_open(files_stream *s, files_origin origin, const char *path);
+/* The file is recorded in the folder. */
+bool files_stream_open(files_stream *s, const char *folder, const char *path);
 /* A part of a trace can be replayed.  So it is put in its place if the process ends early
  * (unfinished.h), and after a failed write unless that would cost the old file. */
-bool files_stream_open_trace(files_stream *s, files_origin origin, const char *path);
+bool files_stream_open_trace(files_stream *s, const char *folder, const char *path);
 trace_sink files_stream_sink(files_stream *s);
 /* Puts the file in its place.  On failure the old file stays, and s->error says why. */
 bool files_stream_close(files_stream *s);
@@ -141,6 +167,8 @@ const char *files_scratch_prefix(void);
  * its files, and frees `path`. */
 bool files_make_temporary_folder(sim_text *path, files_error *error);
 void files_remove_temporary_folder(sim_text *path);
+/* Whether the path leads to a device, a pipe or an open descriptor, such as /dev/stdout. */
+bool files_is_stream(const char *path);
 /* Makes the folders above a path. */
 bool files_make_folder_of(const char *path, files_error *error);
 

@@ -487,7 +487,7 @@ trace_text_filter load_path_filter(const scenario *s, sim_arena *arena)
     if (all.n)
         memcpy(kept->hashes, all.hashes, all.n * sizeof *all.hashes);
     data_folders_free(&all);
-    return (trace_text_filter){machine_paths_filter, kept};
+    return (trace_text_filter){machine_paths_filter_known, kept};
 }
 
 void load_run_names(const load *l, const load_name *name, sim_arena *arena, run_options *out)
@@ -508,6 +508,7 @@ void load_run_names(const load *l, const load_name *name, sim_arena *arena, run_
     }
     sim_text_free(&absolute);
     sim_text_free(&below);
+    machine_paths_know(name->root.at);
     out->name = name->file.at;
     out->included = included;
     if (scenario_config(l->scenario)->engine != &sim_engine_native)

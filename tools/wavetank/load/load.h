@@ -161,7 +161,7 @@ int load_print_mistakes(const load *l);
 int load_add_mistakes(const load *l, bool colour, sim_text *out);
 void load_free(load *l);
 
-/* Removes this machine's paths from a text, and keeps the keys that the scenario names.  The
+/* Removes this machine's known folders from a text, and keeps the keys that the scenario names.  The
  * filter lives in the arena. */
 trace_text_filter load_path_filter(const scenario *s, sim_arena *arena);
 /* How the trace of a run names the scenario and the files that it includes: as seen from its

@@ -4,9 +4,11 @@
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/load/bundled_libraries.h"
 #include "tools/wavetank/io/files.h"
+#include "tools/wavetank/io/machine_paths.h"
 #include "tools/wavetank/io/program_path.h"
 #include "tools/wavetank/io/worker_pool.h"
 #include "tools/wavetank/load/load.h"
+#include "tools/wavetank/cli/named_output.h"
 #include <assert.h>
 #include <string.h>
 
@@ -60,6 +62,34 @@ static void point_to_bundled_adapter(const char *what, sim_error *error)
     sim_text_free(&hint);
 }
 
+static void know_folder_of(const char *file)
+{
+    sim_text folder = sim_text_formatted("%.*s", (int)(sim_file_name(file) - file), file);
+    if (files_exists(file))
+        machine_paths_know(files_is_folder(file) ? file : folder.at);
+    sim_text_free(&folder);
+}
+
+/* The library's output names the files of its command, and those of a bundled adapter. */
+static void know_folders(const char *what)
+{
+    sim_text word = {0};
+    if (load_beside_program("sim", "share/wavetank", NULL, &word))
+        machine_paths_know(word.at);
+    know_folder_of(what);
+    for (const char *at = what; *at;) {
+        const char quote[] = {*at, '\0'};
+        const bool is_quoted = strchr("\"'", *at) != NULL;
+        const size_t len = strcspn(at + is_quoted, is_quoted ? quote : " ");
+        sim_text_clear(&word);
+        sim_text_add(&word, at + is_quoted, len);
+        know_folder_of(word.at);
+        at += is_quoted + len;
+        at += *at != '\0';
+    }
+    sim_text_free(&word);
+}
+
 /* A name that is nearly one of ours was hardly meant as a command. */
 static const sim_engine *find(const char *what, sim_error *error)
 {
@@ -75,6 +105,7 @@ static const sim_engine *find(const char *what, sim_error *error)
         point_to_bundled_adapter(what, error);
         return NULL;
     }
+    know_folders(what);
     const sim_engine *engine = outside_names_plugin(what)   ? outside_plugin(what, error)
                                : files_ends_in(what, ".so") ? outside_line_library(what, error)
                                                             : outside_process(what, error);
@@ -115,7 +146,7 @@ int outside_read_settings(const char *command, const cmd_args *args, int option)
     sim_error error;
     if (timeout && !cmd_number("engine-timeout", timeout, 1, 1000000, &timeout_s))
         return CMD_USAGE;
-    const int code = cmd_check_output(log);
+    const int code = named_output_check_file(log);
     if (code != CMD_OK)
         return code;
     if (outside_set(log, (int)timeout_s, &error))

@@ -181,8 +181,9 @@ typedef struct run_row {
     const load_name *name;
     const run_result *result;
 } run_row;
-/* strict: without the attribute `file`, which the schema of Jenkins' xUnit plugin forbids. */
-void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out);
+/* engine: the name of the only one that was given, or NULL.  strict: without the attribute `file`,
+ * which the schema of Jenkins' xUnit plugin forbids. */
+void results_junit(const run_row *rows, size_t n, const char *engine, bool strict, sim_text *out);
 void results_tap(const run_row *rows, size_t n, sim_text *out);
 /* The summary has the worst of `code` and those of the rows. */
 void results_json(const run_row *rows, size_t n, uint64_t us, int code, sim_text *out);

@@ -1,84 +1,16 @@
-/* outputs.c - what can be made of a trace, a row each, and how it gets to its place. */
+/* outputs.c - which formats the command line asks for, and how each gets to its folder. */
 #include "tools/wavetank/run/outputs.h"
 #include "tools/wavetank/load/load.h"
 #include "sim/base/compare.h"
-#include "tools/wavetank/io/plantuml.h"
-#include "tools/wavetank/io/png.h"
+#include "tools/wavetank/io/listing.h"
+#include "tools/wavetank/io/stamp.h"
+#include "tools/wavetank/io/write_output.h"
 #include "tools/wavetank/cli/ticker.h"
-#include "tools/wavetank/page/page.h"
 #include "traces/export/summary_text.h"
 #include "traces/text/cells.h"
 #include <string.h>
 
 enum { PATHS_SHOWN = 24 };
-
-/* ---- what there is ---------------------------------------------------------------------- */
-
-const outputs_export
-    outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata, .typed = true},
-    outputs_svg = {"svg", ".svg", .draw = trace_export_pictures, .typed = true},
-    outputs_logs = {"logs", ".svg", .draw = trace_export_logs, .paged = true, .typed = true},
-    outputs_timeline = {"timeline", ".svg", .draw = trace_export_timeline, .paged = true,
-                        .typed = true},
-    outputs_plantuml = {"plantuml", ".puml", .draw = trace_export_plantuml_with, .typed = true};
-static const outputs_export
-    png = {"png", ".png", .convert = png_draw, .from = &outputs_svg},
-    html = {"html", ".html", .whole = page_of_trace, .typed = true},
-    csv = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
-    digest_csv = {"digest_csv", ".csv", .whole = trace_export_digest_csv, .typed = true},
-    plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw, .from = &outputs_plantuml},
-    mermaid = {"mermaid", ".mmd", .draw = trace_export_mermaid_with, .typed = true},
-    shiviz = {"shiviz", ".log", .whole = trace_export_shiviz, .typed = true},
-    chrome = {"chrome", ".json", .whole = trace_export_chrome, .typed = true};
-
-/* --png converts these pictures too, if they are wanted. */
-static const outputs_export overview_pngs[] = {
-    {"logs", ".png", .convert = png_draw, .from = &outputs_logs, .paged = true},
-    {"timeline", ".png", .convert = png_draw, .from = &outputs_timeline, .paged = true},
-};
-enum { OVERVIEWS = sizeof overview_pngs / sizeof *overview_pngs };
-
-/* With --summary, each of these takes the place of its sequence diagrams. */
-static const outputs_export
-    summary = {"summary", ".svg", .draw = trace_export_pictures, .paged = true, .typed = true,
-               .summarizes = &outputs_svg},
-    summary_png = {"summary", ".png", .convert = png_draw, .from = &summary, .paged = true,
-                   .summarizes = &png},
-    summary_plantuml = {"summary", ".puml", .draw = trace_export_plantuml_with, .paged = true,
-                        .typed = true, .summarizes = &outputs_plantuml},
-    summary_plantuml_svg = {"summary", ".puml.svg", .convert = plantuml_draw_apart,
-                            .from = &summary_plantuml, .paged = true, .summarizes = &plantuml_svg},
-    summary_mermaid = {"summary", ".mmd", .draw = trace_export_mermaid_with, .paged = true,
-                       .typed = true, .summarizes = &mermaid};
-static const outputs_export *const summaries[] = {
-    &summary, &summary_png, &summary_plantuml, &summary_plantuml_svg, &summary_mermaid, NULL};
-
-const cmd_option outputs_options[] = {
-    {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
-    {"png", 0, NULL, "draw the pictures, and convert them to PNG with rsvg-convert",
-     .makes = &png},
-    {"summary", 0, NULL,
-     "draw the whole run in one sequence diagram; also with --png, --plantuml or --mermaid",
-     .makes = &summary},
-    {"logs", 0, NULL, "draw all logs after each section in one picture",
-     .makes = &outputs_logs},
-    {"timeline", 0, NULL, "draw roles, commit index, latencies and outages over time",
-     .makes = &outputs_timeline},
-    {"html", 0, NULL, "write a page to step through the run", .makes = &html},
-    {"csv", 0, NULL, "write a table of every event", .makes = &csv},
-    {"digest-csv", 0, NULL,
-     "write a shorter table, whose only message events are sends and "
-     "deliveries",
-     .makes = &digest_csv},
-    {"plantuml", 0, NULL, "write a PlantUML diagram of each section",
-     .makes = &outputs_plantuml},
-    {"plantuml-svg", 0, NULL, "write the PlantUML diagrams, and render each as SVG",
-     .makes = &plantuml_svg},
-    {"mermaid", 0, NULL, "write a Mermaid diagram of each section", .makes = &mermaid},
-    {"shiviz", 0, NULL, "write a log with vector clocks, for ShiViz", .makes = &shiviz},
-    {"chrome", 0, NULL, "write Chrome's trace events, for Perfetto", .makes = &chrome},
-    {0},
-};
 
 enum { ALL, FOR, THEME, TEXT, ASCII };
 const cmd_option outputs_picture_options[] = {
@@ -139,7 +71,7 @@ static bool read_theme(const char *name, trace_picture_theme *theme)
 
 static const outputs_export *summary_of(const outputs_export *is)
 {
-    for (const outputs_export *const *x = summaries; *x; x++)
+    for (const outputs_export *const *x = formats_of_folders; *x; x++)
         if ((*x)->summarizes == is)
             return *x;
     return is;
@@ -154,8 +86,17 @@ static void want_summaries(outputs *o)
     for (uint32_t i = 0; i < asked.n; i++)
         has_format |= summary_of(asked.wanted[i]) != asked.wanted[i];
     for (uint32_t i = 0; i < asked.n; i++)
-        if (asked.wanted[i] != &summary || !has_format)
+        if (asked.wanted[i] != &outputs_summary || !has_format)
             outputs_want(o, summary_of(asked.wanted[i]));
+}
+
+/* --png converts the pictures of --logs and --timeline too. */
+static void want_other_pngs(outputs *o)
+{
+    for (const outputs_export *const *x = formats_of_folders; *x; x++)
+        if ((*x)->convert == outputs_png.convert && !(*x)->summarizes &&
+            place_of(o, (*x)->from) < o->n)
+            outputs_want(o, *x);
 }
 
 bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
@@ -176,10 +117,9 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
             !read_theme(args->value[i], &o->picture.theme))
             return false;
     }
-    for (size_t k = 0; k < OVERVIEWS; k++)
-        if (place_of(o, &png) < o->n && place_of(o, overview_pngs[k].from) < o->n)
-            outputs_want(o, &overview_pngs[k]);
-    o->summary = place_of(o, &summary) < o->n;
+    if (place_of(o, &outputs_png) < o->n)
+        want_other_pngs(o);
+    o->summary = place_of(o, &outputs_summary) < o->n;
     if (o->summary)
         want_summaries(o);
     if (!o->n && !o->text && (o->picture.all || o->picture.medium || o->picture.theme))
@@ -234,17 +174,39 @@ static void print_paths(const outputs *o, const char *out, size_t traces_n)
     }
 }
 
+/* Appends the texts that the format's reader can show to `fitting`, and reports the others. */
+static int check_limit(const outputs_export *is, const files_list *drawn, files_list *fitting)
+{
+    int code = CMD_OK;
+    for (size_t i = 0; i < drawn->n; i++) {
+        sim_text text = {0};
+        if (is->limit && !is->limit->cut_at && !files_is_stream(drawn->at[i]))
+            (void)files_read_output(drawn->at[i], INT32_MAX, &text, &(files_error){0});
+        formats_warn_of_length(is, drawn->at[i], &text);
+        if (formats_is_too_large(is, &text))
+            code = cmd_mistake("use it as it is, or let `render --for slide` divide it into pages",
+                               "%s is too tall for %s", drawn->at[i], is->limit->reader);
+        else
+            files_list_add(fitting, drawn->at[i]);
+        sim_text_free(&text);
+    }
+    return code;
+}
+
 int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet)
 {
     int code = CMD_OK;
     for (uint32_t i = 0; i < o->n && !cmd_interrupted; i++) {
         const outputs_export *is = o->wanted[i];
-        const files_list *from = is->from ? &o->written[place_of(o, is->from)] : NULL;
-        if (!from || !from->n)
-            continue;
-        files_hold(files_below(out)); /* or another command could replace a source meanwhile */
-        cmd_worsen(&code, is->convert(out, from, &o->written[i]));
-        files_release();
+        files_list fitting = {0};
+        cmd_worsen(&code,
+                   check_limit(is, &o->written[is->from ? place_of(o, is->from) : i], &fitting));
+        if (is->convert && fitting.n) {
+            files_hold(out, NULL); /* or another command could replace a source meanwhile */
+            cmd_worsen(&code, is->convert(out, &fitting, &o->written[i]));
+            files_release();
+        }
+        files_list_free(&fitting);
     }
     if (!quiet)
         print_paths(o, out, traces_n);
@@ -308,23 +270,40 @@ void outputs_name(const trace *t, const char *path, sim_text *name)
 }
 
 /* Every run has one, and it is small.  In a repeated run, most stay the same. */
-static bool write_metadata(files_origin origin, const char *path, const trace *t, files_error *error)
+static bool write_metadata(const char *out, const char *path, const trace *t, files_error *error)
 {
     sim_text text = {0};
     (void)trace_export_metadata(t, trace_text_sink(&text)); /* this sink cannot fail */
-    const bool good = files_renew_if_same(origin.folder, path, text.at, text.len) ||
-                      files_write(origin, path, text.at, text.len, error);
+    const bool good = files_renew_if_same(out, path, text.at, text.len) ||
+                      files_write(files_below(out), path, text.at, text.len, error);
     sim_text_free(&text);
     return good;
 }
 
-static bool write_whole(files_origin origin, const char *path, const outputs_export *is, const trace *t,
+static bool write_page(const char *out, const char *path, const outputs_export *is, const trace *t,
+                       files_error *error)
+{
+    sim_text text = {0};
+    ticker_start("writing", path, NULL);
+    bool good = is->whole(t, trace_text_sink(&text));
+    ticker_stop();
+    if (good)
+        good = output_write(files_below(out), path, &text, error);
+    else
+        snprintf(error->text, sizeof error->text, "cannot write %.900s", path);
+    sim_text_free(&text);
+    return good;
+}
+
+static bool write_whole(const char *out, const char *path, const outputs_export *is, const trace *t,
                         files_error *error)
 {
     if (is == &outputs_metadata)
-        return write_metadata(origin, path, t, error);
+        return write_metadata(out, path, t, error);
+    if (stamp_fits(path))
+        return write_page(out, path, is, t, error);
     files_stream stream;
-    if (!files_stream_open(&stream, origin, path)) {
+    if (!files_stream_open(&stream, out, path)) {
         *error = stream.error;
         return false;
     }
@@ -346,9 +325,8 @@ static bool write_whole(files_origin origin, const char *path, const outputs_exp
 typedef struct diagrams {
     const char *out, *name;
     const outputs_export *is;
-    files_stream stream;
     files_error error;
-    sim_text path;
+    sim_text path, bytes;
     files_list *written;
 } diagrams;
 
@@ -363,51 +341,59 @@ static bool diagram_open(void *self, const char *suffix, trace_sink *sink)
     sim_text_put(&ending, d->is->ending);
     outputs_path(d->out, d->is->kind, d->name, ending.at, &d->path);
     sim_text_free(&ending);
-    bool good = files_stream_open(&d->stream, files_of_run(d->out, d->name), d->path.at);
-    if (good)
-        *sink = files_stream_sink(&d->stream);
-    else
-        d->error = d->stream.error;
-    return good;
+    sim_text_clear(&d->bytes);
+    *sink = trace_text_sink(&d->bytes);
+    return true;
 }
 
 static bool diagram_close(void *self)
 {
     diagrams *d = self;
-    bool good = files_stream_close(&d->stream);
+    formats_prevent_cut(d->is, &d->bytes);
+    const bool good = output_write(files_below(d->out), d->path.at, &d->bytes, &d->error);
     if (good)
         files_list_add(d->written, d->path.at);
-    else
-        d->error = d->stream.error;
     return good;
 }
 
 /* ---- files of an earlier trace ----------------------------------------------------------- */
 
-static bool is_file_of(const outputs_export *is, const char *out, const char *path)
+/* What follows the text and a number at the start of `rest`; `rest` itself if they are not there. */
+static const char *after_number(const char *rest, const char *text)
 {
-    sim_text folder = {0};
-    outputs_path(out, is->kind, "", "", &folder);
-    const bool is_in_folder = sim_starts_with(path, folder.at);
-    sim_text_free(&folder);
-    if (is == &summary && files_ends_in(path, summary_plantuml_svg.ending))
-        return false;
-    return is_in_folder && files_ends_in(path, is->ending);
+    if (!sim_starts_with(rest, text))
+        return rest;
+    const size_t digits = strspn(rest + strlen(text), "0123456789");
+    return digits ? rest + strlen(text) + digits : rest;
 }
 
-/* The export that has made a recorded file.  NULL: it is a trace, a page of `docs` or a plot. */
-static const outputs_export *export_of(const char *out, const char *path)
+/* Whether a run's file has such a name after the run's own, as in "_2-3.svg" or ".page2.svg". */
+static bool is_suffix_of(const outputs_export *is, const char *suffix)
 {
-    for (const cmd_option *o = outputs_options; o->name; o++)
-        if (is_file_of(o->makes, out, path))
-            return o->makes;
-    for (const outputs_export *const *x = summaries; *x; x++)
-        if (is_file_of(*x, out, path))
-            return *x;
-    for (size_t k = 0; k < OVERVIEWS; k++)
-        if (is_file_of(&overview_pngs[k], out, path))
-            return &overview_pngs[k];
-    return is_file_of(&outputs_metadata, out, path) ? &outputs_metadata : NULL;
+    const char *rest = after_number(suffix, is->paged ? ".page" : "_");
+    if (rest == suffix && !is->paged)
+        return false;
+    if (rest != suffix || is->convert) /* else x-2.svg is the picture of the run x-2 */
+        rest = after_number(rest, "-");
+    return strcmp(rest, is->ending) == 0;
+}
+
+/* Appends the paths that this format may have for a run.  Some may be gone, or a user's. */
+static void list_files(const char *out, const char *name, const outputs_export *is,
+                       files_list *paths)
+{
+    sim_text beginning = {0};
+    files_list alike = {0};
+    outputs_path(out, is->kind, name, is->whole ? is->ending : "", &beginning);
+    if (is->whole)
+        files_list_add(paths, beginning.at);
+    else
+        listing_find(beginning.at, &alike);
+    for (size_t i = 0; i < alike.n; i++)
+        if (is_suffix_of(is, alike.at[i] + beginning.len))
+            files_list_add(paths, alike.at[i]);
+    files_list_free(&alike);
+    sim_text_free(&beginning);
 }
 
 /* Whether the file exists from which another program draws this one, as svg/x_2.svg is for
@@ -427,7 +413,7 @@ static bool has_source(const outputs_export *is, const char *out, const char *pa
 
 static void remove_file(const char *out, const char *path, files_list *removed)
 {
-    if (files_remove(out, path) && removed)
+    if (output_remove(out, path) && removed)
         files_list_add(removed, path);
 }
 
@@ -436,41 +422,36 @@ static void remove_file(const char *out, const char *path, files_list *removed)
 static void remove_surplus(const char *out, const char *name, const outputs_export *is,
                            files_list current, files_list *removed)
 {
-    files_list recorded = {0};
-    files_list_of_run(files_of_run(out, name), &recorded);
-    for (size_t i = 0; i < recorded.n; i++) {
-        const char *path = recorded.at[i];
-        if (is_file_of(is, out, path) &&
-            !(is->convert ? has_source(is, out, path) : files_list_has(&current, path)))
-            remove_file(out, path, removed);
-    }
-    files_list_free(&recorded);
+    files_list old = {0};
+    list_files(out, name, is, &old);
+    for (size_t i = 0; i < old.n; i++)
+        if (!(is->convert ? has_source(is, out, old.at[i]) : files_list_has(&current, old.at[i])))
+            remove_file(out, old.at[i], removed);
+    files_list_free(&old);
 }
 
 void outputs_remove(const char *out, const char *name, const outputs *renewed,
                     files_list *removed)
 {
-    files_list recorded = {0};
-    files_list_of_run(files_of_run(out, name), &recorded);
-    for (size_t i = 0; i < recorded.n; i++) {
-        const outputs_export *is = export_of(out, recorded.at[i]);
-        const bool is_renewed =
-            renewed && (is == &outputs_metadata || place_of(renewed, is) < renewed->n);
-        if (is && !is_renewed)
-            remove_file(out, recorded.at[i], removed);
-    }
-    files_list_free(&recorded);
+    files_list old = {0};
+    for (const outputs_export *const *is = formats_of_folders; *is; is++)
+        if (!renewed || (*is != &outputs_metadata && place_of(renewed, *is) == renewed->n))
+            list_files(out, name, *is, &old);
+    for (size_t i = 0; i < old.n; i++)
+        remove_file(out, old.at[i], removed);
+    files_list_free(&old);
 }
 
 void outputs_remove_older(const char *out, const char *name, const char *trace_path,
                           files_list *removed)
 {
-    files_list recorded = {0};
-    files_list_of_run(files_of_run(out, name), &recorded);
-    for (size_t i = 0; i < recorded.n; i++)
-        if (export_of(out, recorded.at[i]) && files_is_older(recorded.at[i], trace_path))
-            remove_file(out, recorded.at[i], removed);
-    files_list_free(&recorded);
+    files_list old = {0};
+    for (const outputs_export *const *is = formats_of_folders; *is; is++)
+        list_files(out, name, *is, &old);
+    for (size_t i = 0; i < old.n; i++)
+        if (files_is_older(old.at[i], trace_path))
+            remove_file(out, old.at[i], removed);
+    files_list_free(&old);
 }
 
 /* ---- all of them ------------------------------------------------------------------------- */
@@ -493,6 +474,7 @@ static bool write_sections(const char *out, const char *name, const trace *t,
                        removed);
     *error = d.error;
     sim_text_free(&d.path);
+    sim_text_free(&d.bytes);
     return good;
 }
 
@@ -516,7 +498,7 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
         return write_sections(out, name, t, is, options, written, removed, error);
     sim_text path = {0};
     outputs_path(out, is->kind, name, is->ending, &path);
-    bool good = write_whole(files_of_run(out, name), path.at, is, t, error);
+    bool good = write_whole(out, path.at, is, t, error);
     if (good)
         files_list_add(written, path.at);
     sim_text_free(&path);

@@ -1,7 +1,6 @@
 /* outputs.h - the files that are made of a trace, below --out, in folders by kind.
  *
- * What a person can ask for is a row in outputs.c: its option, its folder and its function. The
- * row is all that `run`, `render`, their help and the reference need.
+ * What a person can ask for is a row in formats.c.
  *
  *     outputs o = {0};
  *     outputs_read(&o, options, args);
@@ -13,28 +12,11 @@
 #ifndef TOOLS_RUN_OUTPUTS_H
 #define TOOLS_RUN_OUTPUTS_H
 #include "scenarios/run/reruns/reruns.h"
-#include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/io/files.h"
+#include "tools/wavetank/run/formats.h"
 #include "traces/export/text_diagram.h"
 
-typedef struct outputs_export {
-    const char *kind, *ending; /* OUT/KIND/NAME + ending */
-    /* One of these makes it: a file for the whole trace; one for each section, NAME_N + ending;
-     * or another program, when all is there, of the files of another export. */
-    bool (*whole)(const trace *t, trace_sink sink);
-    bool (*draw)(const trace *t, const trace_picture_options *options, trace_files files);
-    int (*convert)(const char *out, const files_list *from, files_list *written);
-    const struct outputs_export *from; /* of convert */
-    bool typed; /* it looks no value up by name, so TRACE_TYPED is enough */
-    bool paged; /* of draw: its files are NAME + ending, NAME.page2 + ending, … */
-    const struct outputs_export *summarizes; /* whose place it takes with --summary, or NULL */
-} outputs_export;
-
-extern const cmd_option outputs_options[];         /* one for each export; ends with {0} */
 extern const cmd_option
     outputs_picture_options[]; /* --all, --for, --theme, --text, --ascii, then outputs_options */
-extern const outputs_export outputs_metadata, outputs_svg, outputs_logs, outputs_timeline,
-    outputs_plantuml;
 
 enum { OUTPUTS_MAX = CMD_OPTIONS_MAX };
 typedef struct outputs { /* what the command line asks for, and the files that came of it */

@@ -54,9 +54,9 @@ static void add_case(const run_row *row, bool strict, junit_suite *suite)
     sim_text_free(&remark);
 }
 
-void results_junit(const run_row *rows, size_t n, bool strict, sim_text *out)
+void results_junit(const run_row *rows, size_t n, const char *engine, bool strict, sim_text *out)
 {
-    junit_suite suite = {.name = "wavetank", .timed = true};
+    junit_suite suite = {.name = junit_suite_name(engine), .timed = true};
     for (size_t i = 0; i < n; i++)
         add_case(&rows[i], strict, &suite);
     junit_document(&suite, 1, false, out);
