@@ -50,6 +50,15 @@ def test_what_has_no_counterpart_is_named(t):
     assert hint(t.wavetank("run", "--fail-fast", "x.scenario")) == "see: wavetank run --help"
 
 
+@pytest.mark.parametrize("guess", [
+    "render --last 20", "render --first 20", "render --from n1", "run --sede 1..3",
+    "run --config raft.toml", "replay --until crash", "run --sedes 5",
+])  # fmt: skip
+def test_no_command_is_suggested_with_a_refused_value_or_another_meaning(t, guess):
+    done = t.wavetank(*guess.split(), t.write("x.scenario", "cluster 3\n")).expect(2)
+    assert "x.scenario" not in hint(done)
+
+
 def test_commands_for_the_debugger_go_through_a_pipe(t):
     done = t.wavetank("replay", "-ex", "break n1 leader", "-ex", "continue", "x.scenario")
     piped = "printf '%s\\n' ':break n1 leader' :continue"

@@ -14,7 +14,7 @@ from slips import with_slip
 SEED = int(os.environ.get("SLIPS_SEED", "0"))
 COUNT = 1000 if SEED else 150
 PLACEHOLDER = r"\b(NODES?|NAME|CONDITION|DURATION|TYPE|VALUE|[ABN])\b(?![^(]*\))"
-MISTAKE = re.compile(r"^(\S+):(\d+):(\d+): error: .*\n.*\n.*?(\^~*)\n(?: += (.*))?", re.M)
+MISTAKE = re.compile(r"^(\S+):(\d+):(\d+): error: (.*)\n.*\n.*?(\^~*)\n(?: += (.*))?", re.M)
 
 
 @pytest.fixture
@@ -52,8 +52,10 @@ def test_fix_restores_the_line_or_leaves_it(t, sample):
     )
 
 
-def offered_lines(line, column, width, hint):
+def offered_lines(line, column, width, error, hint):
     if found := re.match(r"(?:did you mean|here it is) '([^']*)'", hint):
+        if "there is no invariant" in error:  # its name is the rest of the line
+            width = len(line)
         return [line[: column - 1] + found[1] + line[column - 1 + width :]]
     found = re.fullmatch(r"write(?:, for instance)?: (.*)", hint)
     if not found or "(before the first action)" in hint or "in the set-up)" in hint:
@@ -66,12 +68,14 @@ def offered_lines(line, column, width, hint):
 @pytest.mark.slow
 def test_the_line_of_a_hint_parses_in_its_place(t, sample):
     tried = {}
-    for name, number, column, carets, hint in MISTAKE.findall(t.wavetank("check", "all").err):
+    for name, number, column, error, carets, hint in MISTAKE.findall(
+        t.wavetank("check", "all").err
+    ):
         if name not in sample or int(number) != sample[name][2] + 1:
             continue
         _, text, at = sample[name]
         lines = text.split("\n")
-        for line in offered_lines(lines[at], int(column), len(carets), hint):
+        for line in offered_lines(lines[at], int(column), len(carets), error, hint):
             path = f"tried/{Path(name).parent.relative_to('all')}/h{len(tried)}.scenario"
             t.write(path, "\n".join([*lines[:at], line, *lines[at + 1 :]]))
             tried[path, number] = f"{lines[at].strip()} = {hint}"

@@ -467,7 +467,7 @@ static draft draft_of_tokens(const lang_parser *p)
 /* What the parser's "did you mean …?" is worth. */
 typedef struct respelling {
     bool exists;
-    /* The parser gets past the next word with it, or to the line's end.  A respelled command is
+    /* The line parses with it, or is unfinished, or has a second slip.  A respelled command is
      * not plausible if it is set-up that comes too late. */
     bool is_plausible;
     bool is_enough; /* the line parses with it, and the word was just a slip of the pen */
@@ -482,7 +482,8 @@ static respelling try_respelling(mender *m, const draft *as_written, const draft
     respelling r = {.exists = true,
                     .line = draft_replace(m, as_written, own->at, 1, p->similar.name)};
     const draft_verdict again = draft_judge(m, &r.line);
-    const bool gets_further = again.is_valid || again.at > own->at + 1 || again.at == p->n;
+    const bool gets_further =
+        again.is_valid || again.at == p->n || (again.at > own->at && again.similar);
     const bool is_late_command = own->at == 0 && is_late(m, &r.line);
     r.is_plausible = gets_further && !is_late_command;
     /* `outage:bob` is two words, and no slip for `outage`. */
@@ -506,6 +507,20 @@ static bool may_be_no_node(const lang_parser *p, const draft_verdict *own, const
      * one. */
     const bool has_respelling = sim_starts_with(own_hint, "did you");
     return p->n > 2 && !has_respelling;
+}
+
+/* The rest of "did you mean 'n1'? the cluster is …", if the line does not parse with that node.
+ * NULL for any other hint. */
+static const char *without_unfit_node(mender *m, const draft *as_written,
+                                      const draft_verdict *own, const char *own_hint)
+{
+    const char *nodes = strstr(own_hint, "the cluster is"), *name = strchr(own_hint, '\'');
+    if (!nodes || !name || name > nodes)
+        return NULL;
+    name = sim_arena_text(&m->arena, name + 1, strcspn(name + 1, "'"));
+    const draft respelled = draft_replace(m, as_written, own->at, 1, name);
+    m->trials_left++;
+    return draft_judge(m, &respelled).is_valid ? NULL : nodes;
 }
 
 /* Returns the hint: NULL if the parser's own is the best, and "" for none at all.  *out gets
@@ -554,7 +569,8 @@ static const char *find_hint(mender *m, scenario_diagnostic *mistake, drafts *ou
     }
 
     /* 6. A respelling that does not fit is withdrawn. */
-    return respelled.exists ? p->similar.otherwise : NULL;
+    return respelled.exists ? p->similar.otherwise
+                            : without_unfit_node(m, &as_written, &own, own_hint);
 }
 
 /* Whether the line is worth a search: it is not too long, and has no odd characters outside

@@ -1,10 +1,9 @@
 /* hide_option.c - see hide_option.h. */
 #include "tools/wavetank/render/hide_option.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/replay/probe.h"
-#include "traces/model/event_times.h"
-#include "traces/model/message_fields.h"
+#include "tools/wavetank/replay/message_filter.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define HINT "for example: --hide heartbeats, --hide 'n1 <-> n3', --hide RequestVoteReply"
@@ -37,20 +36,6 @@ static bool read_parts(const char *words, bool parts[PARTS])
     return true;
 }
 
-/* A refusal stays, because it is news. */
-static bool accepts_heartbeat(const trace *t, const trace_event *send)
-{
-    const trace_envelope *reply = trace_envelope_of(send);
-    if (reply->rpc != TRACE_RPC_APPEND || !reply->reply || reply->answer == TRACE_NO)
-        return false;
-    /* It may have waited for the disk. */
-    const trace_event *cause = trace_event_numbered(t, send->cause);
-    while (cause && cause->kind != SIM_EVENT_DELIVER && cause->node_id == send->node_id)
-        cause = trace_event_numbered(t, cause->cause);
-    return cause && cause->kind == SIM_EVENT_DELIVER &&
-           trace_is_empty_append(trace_envelope_of(cause));
-}
-
 static void hide_parts(const bool parts[PARTS], trace *t, trace_picture_options *picture)
 {
     picture->hides_logs |= parts[LOGS];
@@ -60,43 +45,24 @@ static void hide_parts(const bool parts[PARTS], trace *t, trace_picture_options 
             data_of(e)->append.hidden = true;
         if (e->kind == SIM_EVENT_COMMIT && parts[COMMITS])
             data_of(e)->range.hidden = true;
-        if (e->kind == SIM_EVENT_SEND && parts[HEARTBEATS] &&
-            (trace_is_empty_append(trace_envelope_of(e)) || accepts_heartbeat(t, e)))
-            data_of(e)->message.hidden = true;
     }
 }
 
 /* ---- filters of messages ----------------------------------------------------------------- */
 
-static bool matches_send(probe *p, const trace_event *send, bool is_both_ways)
-{
-    const trace_envelope *sent = trace_envelope_of(send);
-    trace_envelope reversed = *sent;
-    reversed.head.from = sent->head.to;
-    reversed.head.to = sent->head.from;
-    return probe_holds_for_message(p, send->as->message.id, sent) ||
-           (is_both_ways && probe_holds_for_message(p, send->as->message.id, &reversed));
-}
-
-/* A filter is the condition `message FILTER`, which has only the arrow `->`.  False: `error`
- * says what is wrong with it. */
+/* False: `error` says what is wrong with the filter. */
 static bool hide_messages(const char *filter, trace *t, uint64_t *matches, sim_text *error)
 {
     branches unchanged = {.original = t};
-    sim_text condition = sim_text_formatted("message %s", filter);
-    char *both_ways = strstr(condition.at, "<->");
-    if (both_ways)
-        *both_ways = ' ';
-    probe *p = probe_new(&unchanged, condition.at, error);
-    for (const trace_event *e = t->events; p && e < t->events + t->events_n; e++) {
-        probe_step(p);
-        if (e->kind == SIM_EVENT_SEND && matches_send(p, e, both_ways != NULL)) {
+    bool *selected = message_filter_select(&unchanged, filter, SIM_EVENT_SEND, error);
+    const bool good = selected != NULL;
+    for (const trace_event *e = t->events; good && e < t->events + t->events_n; e++) {
+        if (selected[e->seq]) {
             data_of(e)->message.hidden = true;
             ++*matches;
         }
     }
-    const bool good = p && probe_finish(p);
-    sim_text_free(&condition);
+    free(selected);
     branches_free(&unchanged);
     return good;
 }
@@ -109,11 +75,11 @@ bool hide_option_apply(const char *what, trace *t, const char *path,
         return false;
     }
     bool parts[PARTS] = {0};
+    uint64_t matches = 0;
     if (read_parts(what, parts)) {
         hide_parts(parts, t, picture);
-        return true;
+        return !parts[HEARTBEATS] || hide_messages("heartbeats", t, &matches, NULL);
     }
-    uint64_t matches = 0;
     sim_text error = sim_text_of("");
     const bool good = hide_messages(what, t, &matches, &error);
     const char *near = sim_text_nearest(what, part_words, PARTS);

@@ -1,14 +1,17 @@
 /* debugger_breakpoints.c - see debugger_breakpoints.h. */
 #include "tools/wavetank/replay/debugger_breakpoints.h"
 #include "sim/base/memory.h"
+#include "sim/base/word_matching.h"
 #include "sim/options.h"
 #include "tools/wavetank/replay/debugger_lines.h"
 #include "tools/wavetank/replay/debugger_moves.h"
 #include "tools/wavetank/replay/debugger_values.h"
 #include "tools/wavetank/replay/debugger_words.h"
+#include "tools/wavetank/replay/message_filter.h"
 #include "tools/wavetank/replay/node_details.h"
 #include "tools/wavetank/replay/probe.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -46,6 +49,51 @@ static const char *split_guard(debugger *d, const char *text, const char **guard
     return sim_arena_string(&d->arena, text);
 }
 
+static bool parses_as_condition(debugger *d, const char *text)
+{
+    probe *p = probe_try(&d->branches, text, &d->answer);
+    return p && probe_finish(p);
+}
+
+/* Reads `deliver n1 -> n4 AppendEntries`, or `n1 <-> n4` for the sending.  False: the place has
+ * no filter of messages, or is a condition as it stands. */
+static bool take_filter(debugger *d, const char *place, debugger_stop *stop)
+{
+    const char *filter = place;
+    stop->kind = SIM_EVENT_SEND;
+    for (sim_event_kind kind = 0; kind < SIM_EVENT_COUNT; kind++) {
+        if (sim_event_is_message(kind) &&
+            sim_has_word(sim_event_kind_name(kind), place, debugger_word_len(place))) {
+            stop->kind = kind;
+            filter = debugger_next_word(place);
+        }
+    }
+    const bool has_kind = filter != place;
+    /* The `all` of `drop all n1 -> n2` means all messages, and no nodes. */
+    if (has_kind && sim_starts_with(filter, "all ") &&
+        !strchr("-<", *debugger_next_word(filter)))
+        filter = debugger_next_word(filter);
+    const bool is_filter = strstr(filter, has_kind ? "->" : "<->") ||
+                           strcmp(filter, "heartbeats") == 0 ||
+                           (has_kind && isupper((unsigned char)*filter));
+    if (is_filter && !parses_as_condition(d, place))
+        stop->filter = filter;
+    return stop->filter != NULL;
+}
+
+static bool find_selected(debugger *d, debugger_stop stop, const stop_range *range,
+                          stop_hit *hit)
+{
+    bool *selected = message_filter_select(&d->branches, stop.filter, stop.kind, &d->answer);
+    const bool valid = selected != NULL;
+    for (uint64_t seq = range->low;
+         valid && seq <= range->high && (range->wants_last || !hit->seq); seq++)
+        if (selected[seq] && stop_range_takes(range, seq))
+            hit->seq = seq;
+    free(selected);
+    return valid;
+}
+
 static bool parse_place(debugger *d, const char *argument, debugger_stop *stop)
 {
     *stop = (debugger_stop){0};
@@ -61,6 +109,8 @@ static bool parse_place(debugger *d, const char *argument, debugger_stop *stop)
     stop->condition = place;
     if (debugger_parse_message(place, &stop->message))
         return debugger_check_message(d, stop->message);
+    if (take_filter(d, place, stop))
+        return find_selected(d, *stop, &(stop_range){.low = 1}, &(stop_hit){0});
     if (!debugger_parse_line(place, &line))
         return is_condition(d, stop->condition);
     stop->line = (uint32_t)line;
@@ -90,6 +140,8 @@ static bool find_stop(debugger *d, debugger_stop stop, stop_range range, stop_hi
         hit->seq = debugger_find_line(d, stop.line, &range);
     else if (valid && stop.message)
         hit->seq = find_message(d->trace, stop.message, &range);
+    else if (valid && stop.filter)
+        valid = find_selected(d, stop, &range, hit);
     else if (valid)
         valid = debugger_stop_find(&d->branches, stop, &range, hit, &d->answer);
     free(allowed);
@@ -266,18 +318,13 @@ static bool add_truth_watch(debugger *d, debugger_stop watch)
     return announce_stop(d);
 }
 
-static bool parses_as_condition(debugger *d, const char *text)
-{
-    probe *p = probe_try(&d->branches, text, &d->answer);
-    return p && probe_finish(p);
-}
-
 bool debugger_watch(debugger *d, const char *argument)
 {
     debugger_stop watch = {0};
     watch.label = split_guard(d, argument, &watch.guard);
     if (!watch.label)
         return false;
+    watch.label = debugger_with_nodes(d, watch.label);
     const char *names[DEBUGGER_FIELDS + 1], *word;
     for (size_t i = 0; i < DEBUGGER_FIELDS; i++)
         names[i] = debugger_fields[i].name;

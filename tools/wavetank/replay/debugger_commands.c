@@ -19,6 +19,7 @@
 #include "tools/wavetank/replay/debugger_values.h"
 #include "tools/wavetank/replay/debugger_words.h"
 #include "tools/wavetank/replay/log_view.h"
+#include "tools/wavetank/replay/message_filter.h"
 #include "traces/model/typed_fields.h"
 #include "traces/waiting/waiting.h"
 
@@ -422,6 +423,32 @@ static bool command_save_forced(debugger *d, const char *argument)
     return save(d, argument, /*force=*/true);
 }
 
+/* The screen applies the filters, also to later branches. */
+static bool command_hide(debugger *d, const char *filter)
+{
+    d->switches++;
+    if (!*filter) {
+        d->hidings_n = 0;
+        sim_text_put(&d->answer, "no message is hidden\n");
+        return true;
+    }
+    if (d->hidings_n == DEBUGGER_HIDINGS_MAX) {
+        sim_text_put(&d->answer, "there are too many filters\n  = :hide removes them\n");
+        return false;
+    }
+    bool *selected = message_filter_select(&d->branches, filter, SIM_EVENT_SEND, &d->answer);
+    if (!selected)
+        return false;
+    uint64_t n = 0;
+    for (uint64_t seq = 1; seq <= d->trace->events_n; seq++)
+        n += selected[seq];
+    free(selected);
+    d->hidings[d->hidings_n++] = sim_arena_string(&d->arena, filter);
+    sim_text_format(&d->answer, "this hides %" PRIu64 " message%s in the diagram\n", n,
+                    sim_plural(n));
+    return true;
+}
+
 static bool command_debug(debugger *d, const char *argument)
 {
     (void)argument;
@@ -509,6 +536,8 @@ static const struct command {
     {"why", "", "show the causes, and why a stuck run waits; also :bt", command_why, 0,
      "bt backtrace where"},
 #ifndef __wasm__
+    {"hide", "[FILTER]", "leave heartbeats or other messages out; alone: show all",
+     command_hide, 0, ""},
     {"debug", "", "open gdb, Delve or pdb in the call that made this event", command_debug, 0,
      ""},
     {"do", "COMMAND", "start or extend a branch with a scenario command", command_do, MOVES,
@@ -591,7 +620,7 @@ static void explain_command(const struct command *c, sim_text *out)
             "  A POSITION is where a condition becomes true (n1 leader), a line begins (12),"
             " something happens to a message (#7, deliver #7), or any such event or message "
             "comes"
-            " (drop, RequestVote, n1 -> n2). 'if CONDITION' "
+            " (drop, RequestVote, deliver n1 -> n2). 'if CONDITION' "
             "may follow it.\n");
     if (c->run != debugger_watch && !(c->flags & TAKES_DETAIL))
         return;
@@ -617,6 +646,27 @@ static bool command_help(debugger *d, const char *topic)
     return true;
 }
 
+/* Whether the line would be no mistake at the end of the scenario. */
+static bool is_scenario_command(const debugger *d, const char *line)
+{
+    const trace_header *h = &d->branches.original->header;
+    if (!h->source_n)
+        return false;
+    sim_text text =
+        sim_text_formatted("%.*s\n%s\n", (int)h->source->len, h->source->text, line);
+    uint32_t number = 0;
+    for (const char *at = text.at; *at; at++)
+        number += *at == '\n';
+    scenario_diagnostics mistakes = {0};
+    scenario_free(scenario_parse("", text.at, text.len, NULL, NULL, &mistakes));
+    bool is_valid = true;
+    for (uint32_t i = 0; i < mistakes.n; i++)
+        is_valid &= mistakes.at[i].warning || mistakes.at[i].line != number;
+    scenario_diagnostics_free(&mistakes);
+    sim_text_free(&text);
+    return is_valid;
+}
+
 static void explain_unknown(debugger *d, const char *line)
 {
     const char *word = sim_arena_text(&d->arena, line, debugger_word_len(line));
@@ -631,7 +681,7 @@ static void explain_unknown(debugger *d, const char *line)
     }
     const scenario_command_info *row;
     for (uint32_t i = 0; (row = scenario_row(scenario_commands, i, NULL)) != NULL; i++)
-        if (strcmp(row->name, word) == 0) {
+        if (strcmp(row->name, word) == 0 && is_scenario_command(d, line)) {
             sim_text_format(&d->answer,
                             command_named("do") ? "did you mean ':do %s'?\n"
                                                 : "write '%s' into the scenario\n",

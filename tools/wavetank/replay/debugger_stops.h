@@ -19,7 +19,10 @@ typedef struct debugger_stop {
     /* A watch of nodes that change during the run, such as "leader"; or NULL.  The condition
      * then lacks its node, and leader_of is only a flag. */
     const char *selector;
-    uint64_t message;  /* a breakpoint on each event of this message, or 0 */
+    uint64_t message; /* a breakpoint on each event of this message, or 0 */
+    /* A breakpoint on each event of the `kind` whose message this selects, or NULL. */
+    const char *filter;
+    sim_event_kind kind;
     const char *guard; /* the condition after `if`, or NULL */
     bool once, disabled;
 } debugger_stop;

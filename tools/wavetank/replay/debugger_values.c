@@ -106,6 +106,14 @@ const char *debugger_split_field(debugger *d, const char *argument, const char *
     return len ? sim_arena_text(&d->arena, argument, len) : argument;
 }
 
+const char *debugger_with_nodes(debugger *d, const char *argument)
+{
+    if (!field_named(argument) || strcmp(argument, "leader") == 0)
+        return argument;
+    sim_text text = sim_text_formatted("all %s", argument);
+    return sim_arena_keep(&d->arena, &text);
+}
+
 /* Answers "NODES" and "NODES FIELD", and sets *valid.  False: the argument is neither. */
 static bool print_nodes(debugger *d, const char *argument, bool *valid)
 {

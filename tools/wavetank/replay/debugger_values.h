@@ -22,5 +22,8 @@ const char *debugger_split_field(debugger *d, const char *argument, const char *
  * client or the queue's length.  False: the argument is none of these, and the answer says why.
  */
 bool debugger_print_value(debugger *d, const char *argument);
+/* A field without nodes is about all of them: "term" becomes "all term".  Any other argument
+ * stays, and so does the condition `leader`. */
+const char *debugger_with_nodes(debugger *d, const char *argument);
 
 #endif

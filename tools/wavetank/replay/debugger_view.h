@@ -8,7 +8,7 @@
 #include "traces/export/summary_text.h"
 #include "traces/model/requests/clients.h"
 
-enum { DEBUGGER_CLIMBS_MAX = 64, DEBUGGER_DISPLAYS_MAX = 16 };
+enum { DEBUGGER_CLIMBS_MAX = 64, DEBUGGER_DISPLAYS_MAX = 16, DEBUGGER_HIDINGS_MAX = 16 };
 
 typedef struct debugger {
     const char *path;   /* of the file being replayed */
@@ -33,7 +33,7 @@ typedef struct debugger {
         uint64_t *at;
         size_t n, capacity;
     } landmarks; /* its sections, expectations and violations, which keys look for */
-    uint32_t switches; /* so often has `trace` changed */
+    uint32_t switches; /* so often have `trace` or `hidings` changed */
     trace_clients clients; /* see debugger_clients() */
     sim_arena arena; /* the texts of the stops */
     uint32_t stops_numbered;
@@ -47,6 +47,8 @@ typedef struct debugger {
     uint32_t climbed_n;
     const char
         *displays[DEBUGGER_DISPLAYS_MAX]; /* what :print shows after each move; or NULL */
+    const char *hidings[DEBUGGER_HIDINGS_MAX]; /* the filters of :hide */
+    uint32_t hidings_n;
     const char *repeated;                 /* the last command that moved, or NULL */
     trace_summary summary; /* of the trace; made when it is first needed */
     size_t row;            /* that a key has gone to, from 1; or 0 */

@@ -410,7 +410,8 @@ static bool parse_condition(probe *p, const char *condition, bool is_only_tried)
                                       .lets_n = (uint32_t)lets.n,
                                       .sites = p->trace->sites,
                                       .is_only_tried = is_only_tried};
-    scenario_diagnostics mistakes = {0};
+    /* A recording may have values that the simulator never writes. */
+    scenario_diagnostics mistakes = {.is_lenient = p->trace->foreign};
     p->query = scenario_query_new(condition, &subject, &mistakes);
     if (!p->query && !is_only_tried)
         branch_describe_mistake(&mistakes.at[0], p->error);

@@ -95,6 +95,12 @@ static bool has_words(const trace_event *e)
            (e->kind == SIM_EVENT_APPEND && e->as->append.n);
 }
 
+static bool is_hidden(const run_index *x, const trace_event *e)
+{
+    const trace_event *send = sim_event_is_message(e->kind) ? trace_send_of(x->t, e) : NULL;
+    return send && x->hidden[send->seq];
+}
+
 static void count(const trace_event *e, uint32_t *counts)
 {
     counts[COUNT_REQUESTS] += e->kind == SIM_EVENT_REQUEST;
@@ -195,7 +201,7 @@ static const trace_event *take_row(run_index *x, trace_model *model, const uint8
         is_notable_row |= is_notable(t, e) || is_evidence;
         changes_leader |= e->kind == SIM_EVENT_ROLE &&
                           (e->as->role.to == SIM_LEADER || e->as->role.from == SIM_LEADER);
-        is_listed |= is_notable_row || has_words(e);
+        is_listed |= is_notable_row || (has_words(e) && !is_hidden(x, e));
         count(e, counts);
         counts[COUNT_CAUSES] += marks && marks[e->seq] & FAILURE_CAUSE;
         note_line(x, e);
@@ -289,10 +295,11 @@ static void demote_idle_faults(run_index *x, const trace_model *model,
 
 /* ---- the whole index ---- */
 
-void run_index_make(run_index *x, trace_model *model, const failure_view *failure)
+void run_index_make(run_index *x, trace_model *model, const failure_view *failure,
+                    const bool *hidden)
 {
     const trace *t = trace_model_trace(model);
-    *x = (run_index){.t = t};
+    *x = (run_index){.t = t, .hidden = hidden};
     order_nodes(x);
     trace_model_seek(model, 0);
     sample_all(x, model, 0);

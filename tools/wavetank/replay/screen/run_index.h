@@ -81,11 +81,14 @@ typedef struct run_index {
     size_t lines_n;
     sim_id order[SIM_NODES_MAX]; /* of the nodes on the screen: each site stays together */
     uint64_t commits[SIM_NODES_MAX + 1]; /* only during the pass */
+    const bool *hidden;                  /* the same */
     sim_arena arena;
 } run_index;
 
-/* It moves the model, which thereby gets its checkpoints. */
-void run_index_make(run_index *x, trace_model *model, const failure_view *failure);
+/* It moves the model, which thereby gets its checkpoints.  `hidden` says for each seq whether
+ * that event sends a message that gets no row of its own. */
+void run_index_make(run_index *x, trace_model *model, const failure_view *failure,
+                    const bool *hidden);
 void run_index_free(run_index *x);
 
 /* The position of the first listed row that does not end before the event; rows_n if none. */

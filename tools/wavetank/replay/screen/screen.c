@@ -11,6 +11,7 @@
 
 #include "sim/base/memory.h"
 #include "tools/wavetank/replay/debugger_summary.h"
+#include "tools/wavetank/replay/message_filter.h"
 #include "tools/wavetank/replay/screen/panes.h"
 
 #include <inttypes.h>
@@ -59,6 +60,20 @@ static void forget_trace(screen *s)
     s->explained_seq = 0;
 }
 
+/* For each seq, whether :hide selects the message that it sends.  The caller frees it. */
+static bool *find_hidden(debugger *d)
+{
+    bool *hidden = sim_alloc((size_t)d->trace->events_n + 1);
+    for (uint32_t i = 0; i < d->hidings_n; i++) {
+        bool *selected =
+            message_filter_select(&d->branches, d->hidings[i], SIM_EVENT_SEND, &d->answer);
+        for (uint64_t seq = 1; selected && seq <= d->trace->events_n; seq++)
+            hidden[seq] |= selected[seq];
+        free(selected);
+    }
+    return hidden;
+}
+
 /* All that reads the whole trace happens here, so that no key waits for it. */
 static void read_trace(screen *s)
 {
@@ -66,7 +81,9 @@ static void read_trace(screen *s)
     forget_trace(s);
     s->switches = d->switches;
     failure_view_find(d->model, d->outages, &s->failure);
-    run_index_make(&s->index, d->model, &s->failure);
+    bool *hidden = find_hidden(d);
+    run_index_make(&s->index, d->model, &s->failure, hidden);
+    free(hidden);
     s->v.teller = row_teller_new(&s->index, d->model, debugger_clients(d), s->v.f.ascii);
     debugger_find_rows(d);
 }
