@@ -45,7 +45,7 @@ PASSING = {
         ["add 1", "add 10"],
     ),
     "wrong_survivor": (
-        f'{LAGGING}; crash all; restart n3 forcing config n3 accepting loss; elect n3',
+        f"{LAGGING}; crash all; restart n3 forcing config n3 accepting loss; elect n3",
         ["add 5"],
     ),
     "right_survivor": (f"{FIVE}; crash all; restart n2 forcing config n2 accepting loss", []),
@@ -360,7 +360,7 @@ def test_each_mistake_is_named(t: Case) -> None:
         "restart n1 forcing config n1 accept loss": "forcing config n1 accepting loss",
         "restart n1 from b accepting loss forcing config n1": "'forcing' does not belong here",
         "restart n1 wiped with pre_vote on accepting loss": "must come before 'with'",
-        "restart n1 accepting loss wiped": "write: wiped accepting loss",
+        "restart n1 accepting loss wiped": "the words are 'wiped accepting loss'",
     }
     result = run(t, "; ".join(["cluster 3; backup n1 as b", *mistakes])).expect(2)
     for words in mistakes.values():
@@ -397,9 +397,9 @@ def test_shrinking_keeps_the_words_with_their_recovery(t: Case) -> None:
     t.wavetank("run", "found/x-shrunk.scenario").expect(1, out="still has them")
 
 
-def test_a_rerun_offers_to_leave_out_the_whole_recovery(t: Case) -> None:
+def test_no_rerun_offers_to_leave_out_the_recovery(t: Case) -> None:
     script = f'{ALL_RESTORED}; await n2 state "11" within 2s'
-    run(t, script).expect(1, out="with `restart all` in place of line 9")
+    run(t, script).expect(1, not_out="with `restart all`")
 
 
 # ---- random recoveries ----

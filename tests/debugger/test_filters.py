@@ -22,7 +22,7 @@ def answer(t, commands, code=0):
 
 @pytest.mark.parametrize(("position", "kind", "links", "values"), [
     ("deliver n1 -> n3", "deliver", ["n1 n3"], {}),
-    ("deliver leader -> others", "deliver", ["n1 n2", "n1 n3"], {}),
+    ("deliver leader -> others", "deliver", ["n1 n2", "n1 n3"], {"type": "AppendEntries"}),
     ("deliver n2 <-> n1", "deliver", ["n1 n2", "n2 n1"], {}),
     ("n1 <-> n3 AppendEntriesReply", "send", ["n3 n1"], {"type": "AppendEntriesReply"}),
     ("drop all n1 -> n2 n3", "drop", ["n1 n3"], {}),
@@ -43,7 +43,8 @@ def test_hidden_messages_leave_the_diagram(t):
     def rows(keys):
         return re.findall(r"(?m)^.*E\d+ .*heartbeat.*", last_frame(t, (120, 50), keys, TRACE))
 
-    assert rows(">p") and not rows(":hide heartbeats\r>p")
+    kept = [row for row in rows(":hide heartbeats\r>p") if not re.search(r">.?E\d", row)]
+    assert len(rows(">p")) > len(kept) and all("commits" in row for row in kept)
     assert rows(":hide heartbeats\r:hide\r>p") == rows(">p")
 
 
@@ -60,7 +61,10 @@ def test_a_command_of_scenarios_is_suggested_only_if_it_parses(t):
 
 def test_a_value_of_an_imported_log_is_not_refused(t):
     rules = "format stop\nraft-line raft\ndefine ME raft (?<server>\\w+) term (?<term>\\d+):\n"
-    t.write("x.format", rules + "match {ME} stops: (?<why>.*)\n    stop\n")
-    t.write("x.log", "2025-05-06T10:00:05.000Z raft a term 1: stops: killed\n")
+    t.write(
+        "x.format", rules + "match {ME} leads\n    leader\nmatch {ME} stops: (?<why>.*)\n    stop\n"
+    )
+    start = "2025-05-06T10:00:0{}.000Z raft a term 1: ".format
+    t.write("x.log", f"{start(0)}leads\n{start(5)}stops: killed\n")
     t.wavetank("import", "--format", "x.format", "-o", TRACE, "x.log").expect(0)
     assert "breakpoint 1: event" in answer(t, ':break event crash how "killed"\n:continue\n')

@@ -13,7 +13,7 @@ from slips import with_slip
 
 SEED = int(os.environ.get("SLIPS_SEED", "0"))
 COUNT = 1000 if SEED else 150
-PLACEHOLDER = r"\b(NODES?|NAME|CONDITION|DURATION|TYPE|VALUE|[ABN])\b(?![^(]*\))"
+PLACEHOLDER = r"\b(NODES?|NAME|CONDITION|DURATION|TYPE|VALUE|[ABN]|\w+\|\w+)\b(?![^(]*\))"
 MISTAKE = re.compile(r"^(\S+):(\d+):(\d+): error: (.*)\n.*\n.*?(\^~*)\n(?: += (.*))?", re.M)
 
 
@@ -56,6 +56,9 @@ def offered_lines(line, column, width, error, hint):
     if found := re.match(r"(?:did you mean|here it is) '([^']*)'", hint):
         if "there is no invariant" in error:  # its name is the rest of the line
             width = len(line)
+        rest = found[1].partition(" ")[2]
+        if rest and line[column + width :].startswith(rest):  # a phrase replaces a phrase
+            width += 1 + len(rest)
         return [line[: column - 1] + found[1] + line[column - 1 + width :]]
     found = re.fullmatch(r"write(?:, for instance)?: (.*)", hint)
     if not found or "(before the first action)" in hint or "in the set-up)" in hint:

@@ -236,7 +236,7 @@ const scenario_command_info lang_describe_commands[] = {
                 "cluster 1\n"
                 "timeout n1\n"
                 "expect n1 leader term 1\n",
-     .guesses = LANG_GUESSES({"title name test test-case", "scenario {...\"A title\"}", NULL}),
+     .guesses = LANG_GUESSES({"title name test-case", "scenario {...\"A title\"}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_TITLE,
                               .phase = LANG_DESCRIBE,
                               .parse = parse_scenario}},

@@ -53,7 +53,7 @@ static bool parse_selector(lang_parser *p, let_args *out)
     if (out->only_members)
         out->nodes.words = LANG_FOLLOWERS;
     else if (out->any && !lang_starts_nodes(p))
-        return lang_mistake(p, lang_peek(p), "write: any follower, or any n1 n2",
+        return lang_mistake(p, lang_peek(p), "the value is like 'any follower', or 'any n1 n2'",
                             "'follower' or a list of nodes must follow 'any'");
     else if (!parse_listed_nodes(p, &out->nodes))
         return false;

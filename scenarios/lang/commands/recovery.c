@@ -177,9 +177,11 @@ static bool parse_acceptance(lang_parser *p, recovery *out)
         return lang_mistake(p, t, "did you mean 'accepting loss'?", "%s does not belong here",
                             lang_q(p, t));
     if (!lang_take_if(p, "loss"))
-        return lang_mistake(p, t, "write: accepting loss", "'loss' must follow 'accepting'");
+        return lang_mistake(p, t, "the words are 'accepting loss'",
+                            "'loss' must follow 'accepting'");
     if (lang_next_is(p, "wiped") && !out->backup && !out->forces && !out->is_wiped)
-        return lang_mistake(p, t, "write: wiped accepting loss", "'wiped' must come first");
+        return lang_mistake(p, t, "the words are 'wiped accepting loss'",
+                            "'wiped' must come first");
     if (!out->backup && !out->forces && !out->is_wiped && !comes_too_late(p, out))
         return lang_mistake(p, t,
                             "'accepting loss' follows 'wiped', 'from' or 'forcing config'",

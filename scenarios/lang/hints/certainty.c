@@ -44,7 +44,7 @@ static const struct {
     {"heal", "reconnect reconnect-node unpartition unisolate"},
     {"crash", "kill sigkill kill-node power-off"},
     {"shutdown", "sigterm graceful-stop graceful-shutdown"},
-    {"restart", "start boot revive restart-node power-on"},
+    {"restart", "boot revive restart-node power-on"},
     {"pause", "freeze suspend sigstop pause-node"},
     {"resume", "unpause unfreeze thaw sigcont resume-node"},
     {"drop", "discard"},
@@ -67,7 +67,6 @@ static const struct {
     {"first", "first-index"},
     {"config", "configuration"},
     {"ok", "succeeds succeeded acked acknowledged"},
-    {"refused", "rejected"},
     /* Options. */
     {"heartbeat", "heartbeat-interval heartbeat-period"},
     {"latency", "network-latency network-delay"},
@@ -104,16 +103,21 @@ static bool differs_by_one_letter(const char *a, const char *b)
            (a[0] == b[1] && a[1] == b[0] && strcmp(a + 2, b + 2) == 0);
 }
 
-/* `deliver2` and `heal,` are no slips, because what they add may mean something. */
+/* `deliver2` and `heal,` are no slips, because what they add may mean something.  Words of two
+ * letters are too much alike. */
 static bool is_spelling_of(const lang_parser *p, const char *written, const char *word)
 {
-    if (!isalpha((unsigned char)*word) || is_declared_name(p, word))
+    if (!isalpha((unsigned char)*word) || is_declared_name(p, word) || strlen(written) < 3)
         return false;
     for (const char *at = written; *at; at++)
         if (!isalpha((unsigned char)*at) && !strchr("_-", *at) && !strchr(word, *at))
             return false;
-    return lang_is_same_word(word, strlen(word), written) ||
-           differs_by_one_letter(written, word);
+    if (lang_is_same_word(word, strlen(word), written))
+        return true;
+    for (lang_guess_cursor c = {0}; lang_next_guess(&c);)
+        if (lang_lists_word(c.guess->words, written, NULL))
+            return false; /* `lose` is a word of its own, and no slip for `loss` */
+    return differs_by_one_letter(written, word);
 }
 
 static size_t length_of_name(const char *at)

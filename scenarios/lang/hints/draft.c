@@ -130,7 +130,13 @@ bool draft_has_room_for(const draft_verdict *v, const lang_guess_cursor *c)
            (c->row->ops->role == SCENARIO_ROLE_OPTION && strstr(v->command->forms, "OPTION"));
 }
 
-/* A parser that knows the cluster and the names, and has nothing else set up. */
+/* The line at hand may have been noted before its mistake was found. */
+static const lang_line *other_line(const lang_parser *real, const lang_line *line)
+{
+    return line == real->line ? NULL : line;
+}
+
+/* A parser that knows the cluster, the names, and what must not be set twice. */
 static lang_parser *new_scratch(const lang_parser *real, const draft *d,
                                 scenario_diagnostics *mistakes)
 {
@@ -155,6 +161,11 @@ static lang_parser *new_scratch(const lang_parser *real, const draft *d,
     s->has_writer = real->s->has_writer;
     s->has_reader = real->s->has_reader;
     s->missing_engine = real->s->missing_engine;
+    p->title_at = other_line(real, real->title_at);
+    p->about_at = other_line(real, real->about_at);
+    p->seed_at = other_line(real, real->seed_at);
+    p->app_at = other_line(real, real->app_at);
+    p->engine_at = other_line(real, real->engine_at);
     p->written = real->s;
     p->source = real->source;
     p->features = real->features;
@@ -181,7 +192,7 @@ draft_verdict draft_judge(mender *m, const draft *d)
     }
     v.command = tokens->quoted ? NULL : lang_command_named(tokens->text, tokens->len);
     if (v.command && v.command->ops->phase == LANG_BLOCK) { /* only its example is tried */
-        v.is_valid = true;
+        v.is_valid = v.command->ops->role != SCENARIO_ROLE_END || d->n == 1;
         return v;
     }
     scenario_diagnostics mistakes = {0};

@@ -468,7 +468,7 @@ static draft draft_of_tokens(const lang_parser *p)
 typedef struct respelling {
     bool exists;
     /* The line parses with it, or is unfinished, or has a second slip.  A respelled command is
-     * not plausible if it is set-up that comes too late. */
+     * not plausible if it is set-up that comes too late, or an action before the cluster. */
     bool is_plausible;
     bool is_enough; /* the line parses with it, and the word was just a slip of the pen */
     draft line;
@@ -482,10 +482,13 @@ static respelling try_respelling(mender *m, const draft *as_written, const draft
     respelling r = {.exists = true,
                     .line = draft_replace(m, as_written, own->at, 1, p->similar.name)};
     const draft_verdict again = draft_judge(m, &r.line);
-    const bool gets_further =
-        again.is_valid || again.at == p->n || (again.at > own->at && again.similar);
+    const bool gets_further = again.is_valid || (again.at == p->n && !own->has_rival) ||
+                              (again.at > own->at + 1 && again.similar);
     const bool is_late_command = own->at == 0 && is_late(m, &r.line);
-    r.is_plausible = gets_further && !is_late_command;
+    const bool is_early_action = own->at == 0 && again.command && !p->cluster_set &&
+                                 !p->cluster_doubtful && !p->dry &&
+                                 again.command->ops->phase == LANG_ACT;
+    r.is_plausible = gets_further && !is_late_command && !is_early_action;
     /* `outage:bob` is two words, and no slip for `outage`. */
     const char *word = p->tokens[own->at].text;
     const char *colon = strchr(word, ':');
@@ -509,8 +512,8 @@ static bool may_be_no_node(const lang_parser *p, const draft_verdict *own, const
     return p->n > 2 && !has_respelling;
 }
 
-/* The rest of "did you mean 'n1'? the cluster is …", if the line does not parse with that node.
- * NULL for any other hint. */
+/* The rest of "did you mean 'n1'? the cluster is …", if another node is as near, or the line
+ * does not parse with that one.  NULL for any other hint. */
 static const char *without_unfit_node(mender *m, const draft *as_written,
                                       const draft_verdict *own, const char *own_hint)
 {
@@ -518,6 +521,13 @@ static const char *without_unfit_node(mender *m, const draft *as_written,
     if (!nodes || !name || name > nodes)
         return NULL;
     name = sim_arena_text(&m->arena, name + 1, strcspn(name + 1, "'"));
+    const lang_parser *p = m->parser;
+    for (sim_id id = 1; id <= p->s->config.nodes; id++) {
+        const char *const rivals[] = {p->names[id], name};
+        if (strcmp(p->names[id], name) != 0 &&
+            sim_text_nearest(draft_text(as_written, own->at), rivals, 2) == p->names[id])
+            return nodes;
+    }
     const draft respelled = draft_replace(m, as_written, own->at, 1, name);
     m->trials_left++;
     return draft_judge(m, &respelled).is_valid ? NULL : nodes;

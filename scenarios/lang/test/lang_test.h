@@ -43,7 +43,7 @@ static inline const char *lang_test_nearest(void *self, const char *name)
 static inline scenario *lang_test_parse(const char *text, size_t len, lang_file *files,
                                         scenario_diagnostics *d)
 {
-    const scenario_loader loader = {lang_test_read, files};
+    const scenario_loader loader = {.read = lang_test_read, .self = files};
     const scenario_features features = {.known = lang_test_known, .nearest = lang_test_nearest};
     return scenario_parse("x.scenario", text, len, &loader, &features, d);
 }
