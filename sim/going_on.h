@@ -28,9 +28,9 @@ uint32_t sim_violation_passed_line(const sim *t);
 uint64_t sim_broken_waivers(const sim *t);
 /* Adds the waivers of steps that only the trace shows (checker/step_rules.h). */
 void sim_add_broken_waivers(sim *t, uint64_t waivers);
-/* The run was too long for all of its steps to be judged. */
-void sim_note_unjudged_steps(sim *t);
-bool sim_has_unjudged_steps(const sim *t);
+/* A step has broken such a rule, but a fault outside Raft's model can have caused that. */
+void sim_note_excused_step(sim *t);
+bool sim_has_excused_step(const sim *t);
 /* Makes such a step the violation of a cluster that has none.  `deed` is a sentence. */
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
                               const char *deed);

@@ -126,6 +126,11 @@ void scenario_stepper_leave_open(scenario_stepper *r)
     r->is_head = true;
 }
 
+void scenario_stepper_set_last_check(scenario_stepper *r, scenario_last_check check)
+{
+    r->last_check = check;
+}
+
 bool scenario_stepper_run(scenario_stepper *r, size_t index)
 {
     return lang_step_run(r, &r->s->steps[index]);

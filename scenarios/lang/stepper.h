@@ -61,6 +61,8 @@ scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile
                                        bool tolerant, scenario_outcome *out);
 /* More lines may follow the last step; see scenario_overrides.is_head. */
 void scenario_stepper_leave_open(scenario_stepper *r);
+/* Lets `expect violation` ask this check, as scenario_overrides.last_check does in a run. */
+void scenario_stepper_set_last_check(scenario_stepper *r, scenario_last_check check);
 /* Carries out a whole step.  False: the run has ended. */
 bool scenario_stepper_run(scenario_stepper *r, size_t index);
 /* Begins a step that the caller carries out.  *nodes: those that it names.  False: it is

@@ -44,7 +44,8 @@ run_caveats run_caveats_of(const sim *cluster)
                            .has_vote = sim_library_has_vote(cluster),
                            .has_acknowledgment = sim_library_has_acknowledgment(cluster),
                            .has_doubted = sim_library_only_doubts(cluster),
-                           .has_unjudged_steps = sim_has_unjudged_steps(cluster),
+                           .has_excused_step = sim_has_excused_step(cluster),
+                           .had_storage_error = sim_had_storage_error(cluster),
                            .writes_given_up = sim_writes_given_up(cluster),
                            .uncompared_index = sim_uncompared_index(cluster),
                            .missed_error = sim_missed_error_line(cluster),
@@ -60,7 +61,7 @@ bool run_caveats_matter(const run_caveats *caveats)
 {
     return (caveats->has_doubted && !caveats->has_confirmed) || caveats->writes_given_up ||
            caveats->missed_error || caveats->uncompared_index || *caveats->unrestored ||
-           caveats->waived || caveats->missed_drop || caveats->has_unjudged_steps;
+           caveats->waived || caveats->missed_drop || caveats->has_excused_step;
 }
 
 static uint32_t bit_of_invariant(const char *name)
@@ -131,7 +132,8 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     all->caveats.waived |= part->caveats.waived;
     all->caveats.broken |= part->caveats.broken;
     all->caveats.has_doubted |= part->caveats.has_doubted;
-    all->caveats.has_unjudged_steps |= part->caveats.has_unjudged_steps;
+    all->caveats.has_excused_step |= part->caveats.has_excused_step;
+    all->caveats.had_storage_error |= part->caveats.had_storage_error;
     if (part->caveats.writes_given_up > all->caveats.writes_given_up)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
     if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))
@@ -234,10 +236,11 @@ void run_judgment_put_caveats(const run_judgment *j, sim_text *out)
     if (writes && j->spread == RUN_OVER_SEEDS)
         sim_text_format(out, " with %" PRIu64 " seed%s (first with --seed %" PRIu64 ")",
                         j->lossy_runs, sim_plural(j->lossy_runs), j->lossy_seed);
-    if (j->caveats.has_unjudged_steps)
-        sim_text_format(
-            out, "%sthe rules that need a trace were judged only in the first million events",
-            out->len > start ? ", and " : "");
+    if (j->caveats.has_excused_step)
+        sim_text_format(out,
+                        "%sa broken rule of safety was excused, because a loss of durable data "
+                        "or a forged message can have caused it",
+                        out->len > start ? ", and " : "");
     put_waivers(j, start, out);
     put_recovery_caveats(j, start, out);
     if (*j->caveats.unrestored)

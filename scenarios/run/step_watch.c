@@ -1,21 +1,45 @@
-/* step_watch.c - see step_watch.h. */
+/* step_watch.c - see step_watch.h.
+ *
+ * When the window is full, all its events but the last quarter are judged, and the first half is
+ * thinned (traces/conduct/bare_trace.h).  So each step is judged with at least a quarter of a
+ * window of events on either side. */
 #include "scenarios/run/step_watch.h"
 #include "scenarios/run/run.h"
 #include "sim/base/memory.h"
 #include "sim/going_on.h"
+#include "traces/conduct/bare_trace.h"
 #include "traces/conduct/breaches.h"
-#include "traces/io/library_log.h"
+#include "traces/model/kept.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+enum { WINDOW_EVENTS = 1 << 17 };
+
+/* What the judged events have shown. */
+typedef struct step_findings {
+    const trace_rule *rule; /* of the first unsafe step, or NULL */
+    sim_id node;
+    uint64_t seq;
+    uint32_t line;
+    char deed[512];
+    uint64_t broken_waivers;
+    bool has_excused_step;
+} step_findings;
+
 struct step_watch {
-    trace_recorder *recorder;    /* NULL once the run has been judged */
-    trace_library_log *reports;  /* NULL if the engine has none */
+    const sim_engine *engine;
+    step_watch_options options;
+    trace *events;
+    uint64_t full_at;   /* the number of events at which the window is full */
+    uint64_t forgotten; /* events that a rewind has left in the trace's memory */
+    trace_stretch stretch;
+    step_findings earlier; /* in the windows before this one */
+    bool has_ended;        /* the last check was made */
+    sim_text boot_reports; /* they come before the first event, to which they belong */
     sim_library_observer others; /* the one that the caller has given */
     sim_observer observers[SIM_OBSERVERS_MAX];
-    sim_us now;
-    bool is_full;
 };
 
 bool step_watch_is_needed(const sim_engine *engine, bool has_bugs)
@@ -23,100 +47,179 @@ bool step_watch_is_needed(const sim_engine *engine, bool has_bugs)
     return engine != &sim_engine_native || has_bugs;
 }
 
-static void record_event(void *self, const sim_event *e)
+static void add_findings(const trace *t, const trace_breaches *found, step_findings *out)
+{
+    out->broken_waivers |= found->broken_waivers;
+    out->has_excused_step |= found->has_excused_step;
+    const trace_breach *first = trace_breaches_first_unsafe(found);
+    if (!first || out->rule)
+        return;
+    const trace_event *step = &t->events[first->seq - 1];
+    out->rule = first->rule;
+    out->node = first->node;
+    out->seq = bare_trace_run_seq(step);
+    out->line = step->line;
+    (void)snprintf(out->deed, sizeof out->deed, "%s", first->deed);
+}
+
+/* Adds the findings of a stretch.  An engine that turns out to put inputs aside may have done so
+ * in the earlier windows too, and then their steps were misread. */
+static void judge_stretch(step_watch *watch, trace_stretch *stretch, step_findings *out)
+{
+    const bool was_deferring = stretch->habits.defers_inputs;
+    trace_breaches found;
+    trace_breaches_find_unsafe(watch->events, stretch, &found);
+    if (stretch->habits.defers_inputs && !was_deferring)
+        *out = (step_findings){0};
+    add_findings(watch->events, &found, out);
+    trace_breaches_free(&found);
+    trace_forget(watch->events);
+}
+
+static void move_window(step_watch *watch)
+{
+    const uint64_t window = watch->options.window;
+    watch->options.finds_remarks = false;
+    watch->stretch.last = watch->events->events_n - (window / 4);
+    judge_stretch(watch, &watch->stretch, &watch->earlier);
+    watch->events = bare_trace_thin(watch->events, window / 2);
+    watch->stretch.judged = watch->events->events_n - (window / 4);
+    watch->stretch.last = 0;
+    watch->full_at = 2 * watch->events->events_n; /* so the work stays linear in the events */
+}
+
+static void take_event(void *self, const sim_event *e)
 {
     step_watch *watch = self;
-    /* The trace ends only when time moves, so that it has no half of a step. */
-    watch->is_full |= e->seq > STEP_WATCH_EVENTS_MAX && e->at > watch->now;
-    watch->now = e->at;
-    if (watch->is_full || !watch->recorder)
+    if (watch->has_ended)
         return;
-    if (watch->reports) {
-        const sim_observer clock = trace_library_log_clock(watch->reports);
-        clock.event(clock.self, e);
-    }
-    const sim_observer recorder = trace_recorder_observer(watch->recorder);
-    recorder.event(recorder.self, e);
+    if (watch->events->events_n >= watch->full_at)
+        move_window(watch);
+    bare_trace_add(watch->events, watch->engine, e);
+    if (e->seq == 1 && watch->boot_reports.len)
+        bare_trace_add_reports(watch->events, 1, watch->boot_reports.at, watch->boot_reports.len);
 }
 
 /* The reports show what a library has applied, and that one of its handlers waits. */
-static void record_text(void *self, uint64_t seq, sim_library_text what, const char *text,
-                        size_t len)
-{
-    const step_watch *watch = self;
-    if (watch->others.text)
-        watch->others.text(watch->others.self, seq, what, text, len);
-    if (what != SIM_LIBRARY_REPORTS || watch->is_full || !watch->recorder)
-        return;
-    const sim_library_observer own = trace_library_log_observer(watch->reports);
-    own.text(own.self, seq, what, text, len);
-}
-
-static uint32_t judge_steps(void *self, sim *cluster)
+static void take_text(void *self, uint64_t seq, sim_library_text what, const char *text,
+                      size_t len)
 {
     step_watch *watch = self;
-    if (!watch->recorder || sim_violation(cluster) || sim_violation_passed(cluster))
+    if (watch->others.text)
+        watch->others.text(watch->others.self, seq, what, text, len);
+    if (what != SIM_LIBRARY_REPORTS || watch->has_ended)
+        return;
+    if (watch->events->events_n)
+        bare_trace_add_reports(watch->events, seq, text, len);
+    else
+        sim_text_add(&watch->boot_reports, text, len);
+}
+
+static step_findings judge_to_end(step_watch *watch)
+{
+    step_findings all = watch->earlier;
+    trace_stretch stretch = watch->stretch;
+    judge_stretch(watch, &stretch, &all);
+    return all;
+}
+
+static uint32_t make_last_check(void *self, sim *cluster)
+{
+    step_watch *watch = self;
+    if (watch->has_ended || sim_violation(cluster) || sim_violation_passed(cluster))
         return 0;
-    if (watch->is_full)
-        sim_note_unjudged_steps(cluster);
-    trace *passed =
-        trace_recorder_finish(watch->recorder, run_ending_name(RUN_END_PASSED), "", 0);
-    watch->recorder = NULL;
-    if (watch->reports)
-        (void)trace_library_log_finish(watch->reports, passed);
-    trace_breaches found;
-    trace_breaches_find_in_passed(passed, &found);
+    watch->has_ended = true;
+    const step_findings found = judge_to_end(watch);
     sim_add_broken_waivers(cluster, found.broken_waivers);
-    const trace_breach *first = trace_breaches_first_unsafe(&found);
-    const uint32_t line = first ? passed->events[first->seq - 1].line : 0;
-    if (first)
-        sim_violation_raise_step(cluster, first->rule->name, first->node, first->seq,
-                                 first->deed);
+    if (found.has_excused_step)
+        sim_note_excused_step(cluster);
+    if (found.rule)
+        sim_violation_raise_step(cluster, found.rule->name, found.node, found.seq, found.deed);
+    return found.line;
+}
+
+bool step_watch_has_unsafe_step(step_watch *watch)
+{
+    return !watch->has_ended && judge_to_end(watch).rule;
+}
+
+step_remarks step_watch_find_remarks(const step_watch *watch)
+{
+    if (!watch->options.finds_remarks)
+        return REMARKS_NOT_JUDGED;
+    trace_breaches found;
+    trace_breaches_find_in_passed(watch->events, &found);
+    const step_remarks remarks = found.n ? REMARKS_SOME : REMARKS_NONE;
     trace_breaches_free(&found);
-    trace_free(passed);
-    return line;
+    return remarks;
 }
 
-bool step_watch_applies(const scenario *s, const scenario_overrides *over)
+void step_watch_rewind(step_watch *watch, uint64_t seq)
 {
-    const sim_config *config = scenario_config(s);
-    const bool has_bugs = over->bugs_n || (config->bugs && *config->bugs);
-    return !over->ignores_steps && step_watch_is_needed(config->engine, has_bugs);
+    assert(watch->full_at == UINT64_MAX);
+    if (seq > watch->events->events_n) /* the last check was made before that, too */
+        return;
+    watch->has_ended = false;
+    watch->forgotten += watch->events->events_n - seq;
+    watch->events->events_n = seq;
+    if (watch->forgotten > WINDOW_EVENTS + seq) {
+        watch->events = bare_trace_thin(watch->events, seq);
+        watch->forgotten = 0;
+    }
 }
 
-step_watch *step_watch_begin(const scenario *s, scenario_overrides *over)
+step_watch *step_watch_new(const sim_engine *engine, const trace_header *header,
+                           step_watch_options options, scenario_overrides *over)
 {
-    if (!step_watch_applies(s, over))
-        return NULL;
-    const sim_config *config = scenario_config(s);
     step_watch *watch = sim_alloc(sizeof *watch);
-    sim_arena arena = {0};
-    trace_header header;
-    run_header(s, &(run_options){.over = *over}, &arena, &header);
-    watch->recorder = trace_recorder_new(config->engine, &header, TRACE_TYPED);
-    sim_arena_free(&arena);
+    watch->engine = engine;
+    watch->options = options;
+    if (!options.window)
+        watch->options.window = WINDOW_EVENTS;
+    watch->full_at = watch->options.window;
+    watch->events = bare_trace_new(header);
 
     assert(over->observers_n < SIM_OBSERVERS_MAX);
     for (uint32_t i = 0; i < over->observers_n; i++)
         watch->observers[i] = over->observers[i];
-    watch->observers[over->observers_n++] = (sim_observer){record_event, watch};
+    watch->observers[over->observers_n++] = (sim_observer){take_event, watch};
     over->observers = watch->observers;
-    if (config->engine->reports) {
-        watch->reports = trace_library_log_new((trace_sink){0});
-        watch->others = over->library_observer;
-        over->library_observer = (sim_library_observer){
-            record_text, watch,
-            .omits_output = !watch->others.text || watch->others.omits_output};
+    if (engine->reports) {
+        const sim_library_observer others = watch->others = over->library_observer;
+        over->library_observer =
+            (sim_library_observer){take_text, watch,
+                                   .omits_output = !others.text || others.omits_output,
+                                   .only_waits = !others.text && !options.finds_remarks};
     }
-    over->last_check = (scenario_last_check){judge_steps, watch};
+    over->last_check = (scenario_last_check){make_last_check, watch};
     return watch;
+}
+
+step_watch *step_watch_begin_with(const scenario *s, step_watch_options options,
+                                  scenario_overrides *over)
+{
+    const sim_config *config = scenario_config(s);
+    const bool has_bugs = over->bugs_n || (config->bugs && *config->bugs);
+    if (over->ignores_steps || !step_watch_is_needed(config->engine, has_bugs))
+        return NULL;
+    sim_arena arena = {0};
+    trace_header header;
+    run_header(s, &(run_options){.over = *over}, &arena, &header);
+    step_watch *watch = step_watch_new(config->engine, &header, options, over);
+    sim_arena_free(&arena);
+    return watch;
+}
+
+step_watch *step_watch_begin(const scenario *s, scenario_overrides *over)
+{
+    return step_watch_begin_with(s, (step_watch_options){0}, over);
 }
 
 void step_watch_free(step_watch *watch)
 {
     if (!watch)
         return;
-    trace_recorder_free(watch->recorder);
-    trace_library_log_free(watch->reports);
+    trace_free(watch->events);
+    sim_text_free(&watch->boot_reports);
     free(watch);
 }

@@ -100,3 +100,19 @@ void search_move_write(const search_move *move, const sim_config *config, sim_te
         sim_text_format(out, " with build %s", sim_build_names[move->build]);
     sim_text_char(out, '\n');
 }
+
+void search_move_write_without_demand(const search_move *probe, const sim_config *config,
+                                      sim_text *out)
+{
+    sim_text text = {0};
+    search_move_write(probe, config, &text);
+    for (char *line = text.at, *end; (end = strchr(line, '\n')); line = end + 1) {
+        *end = '\0';
+        const char *within = strstr(line, " within ");
+        if (within)
+            sim_text_format(out, "advance %s\n", within + strlen(" within "));
+        else if (!sim_starts_with(line, "expect "))
+            sim_text_format(out, "%s\n", line);
+    }
+    sim_text_free(&text);
+}

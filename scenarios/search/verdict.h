@@ -25,7 +25,7 @@ typedef struct search_trial {
     /* The verdict only predicts that of a longer run (shrink_haste.c).  A probe counts as
      * overdue however briefly it has waited, and circling messages get only a glance. */
     bool is_hasty;
-    bool ignores_steps;    /* a run that passes is not judged by step_watch.h, which is slow */
+    bool ignores_steps;    /* a run that passes is not judged by step_watch.h */
     uint32_t settle_limit; /* overrides that option; 0: it does not */
     /* With one of these, the trial is only about the reason of a failed line (reason.h). */
     struct search_reason *finds_reason;
@@ -219,6 +219,8 @@ void search_begin_verdict(search_verdict *v, search_result result, const char *n
                           const char *detail);
 /* "rule" or "fact" for the cause of a violation (sim/checker/rules.h); else NULL. */
 const char *search_evidence_of(const char *cause);
+/* The bit of the rule, if the cause is an unsafe step (sim/checker/step_rules.h); else 0. */
+uint64_t search_step_rule_of(const char *cause);
 #define SEARCH_NOT_REPEATABLE "not repeatable" /* a title; with one build, the cause too */
 /* The finding about an engine whose run does not repeat.  Its title is also its cause. */
 search_verdict search_verdict_of_course(run_course course, const char *title);

@@ -32,14 +32,14 @@ void sim_add_broken_waivers(sim *t, uint64_t waivers)
     t->going_on.broken_waivers |= waivers;
 }
 
-void sim_note_unjudged_steps(sim *t)
+void sim_note_excused_step(sim *t)
 {
-    t->going_on.has_unjudged_steps = true;
+    t->going_on.has_excused_step = true;
 }
 
-bool sim_has_unjudged_steps(const sim *t)
+bool sim_has_excused_step(const sim *t)
 {
-    return t->going_on.has_unjudged_steps;
+    return t->going_on.has_excused_step;
 }
 
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,

@@ -43,7 +43,7 @@ void sim_library_pass_output(sim *t, const sim_node *n, uint64_t seq)
 void sim_library_pass_waiting_read(const sim *t, const sim_node *n, uint64_t seq, uint64_t id,
                                    uint64_t index)
 {
-    if (!t->library_observer.text || !t->engine->reports)
+    if (!t->library_observer.text || t->library_observer.only_waits || !t->engine->reports)
         return;
     sim_text text = sim_text_formatted("read R%" PRIu64 " ready at %" PRIu64, id, index);
     sim_library_pass_text(t, n, seq, SIM_LIBRARY_REPORTS, text.at, text.len);

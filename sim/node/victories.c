@@ -129,6 +129,22 @@ static void note_newest_entry(void *self, const sim_field *field)
             *newest = (sim_entry_id){field->number + i, field->entries[i].term};
 }
 
+static void note_entries(void *self, const sim_field *field)
+{
+    *(bool *)self |= field->kind == SIM_FIELD_ENTRIES && field->n;
+}
+
+/* A follower may pass on its leader's entries.  Whether it has them from there is the matter of
+ * the rule only_leader_replicates (step_rules.h). */
+static bool may_relay(const sim *t, const sim_node *n, const sim_message *m)
+{
+    bool has_entries = false;
+    if (n->view.role == SIM_FOLLOWER && n->view.term == m->term && n->view.leader &&
+        n->view.leader != n->id)
+        sim_message_describe(t->engine, m, note_entries, &has_entries);
+    return has_entries;
+}
+
 void sim_victory_sent(sim *t, const sim_message *m, uint64_t seq)
 {
     assert(t->hosted);
@@ -137,7 +153,8 @@ void sim_victory_sent(sim *t, const sim_message *m, uint64_t seq)
     t->has_vote_requests |= kind.rpc == SIM_RPC_VOTE; /* a reply shows a request too */
     if (!sim_is_node(t, m->from) || !m->term || t->violation.invariant)
         return;
-    if (appends) /* in some libraries, a follower also sends snapshots */
+    /* In some libraries, a follower also sends snapshots. */
+    if (appends && !may_relay(t, sim_node_at(t, m->from), m))
         judge_leader(t, sim_node_at(t, m->from), m->term, m->to, seq);
     if (!appends && !sim_is_request(kind, SIM_RPC_SNAPSHOT))
         return;

@@ -49,18 +49,54 @@ def test_a_scenario_can_waive_or_expect_it(t):
         t.wavetank("run", BUG, x).expect(code)
 
 
+LONGER_LOG = """cluster 3
+spare n4
+bug vote_by_length
+preset log n1 "1@1 2@1 3@1"
+preset log n2 n3 "1@1 2@2"
+preset term n1 2
+"""
+OUTDATED = "n3 votes for n1, whose log ends at"
+
+
 @pytest.mark.slow
-def test_a_run_that_is_too_long_to_judge_says_so(t):
-    caveat = "were judged only in the first million events"
-    text = "cluster 3\nelect n1\nadvance {}\n"
-    t.wavetank("run", BUG, t.scenario("x.scenario", text.format("1s"))).expect(0, not_out=caveat)
-    long = t.scenario("x.scenario", text.format("100min"))
-    t.wavetank("run", "--no-trace", BUG, long).expect(0, out=caveat)
+def test_a_step_is_judged_however_late_it_comes(t):
+    text = (
+        'cluster 3\nbug vote_by_length\nelect n1\nadvance 30min\nisolate n1\npropose n1 "add 1"\n'
+        'propose n1 "add 1"\ntimeout n2\nsettle until n2 leader\ndeliver n2 -> n3\ncrash n2\n'
+        "step_down n1\ntimeout n1\nheal\ntimeout n1\ndeliver n1 -> n3 RequestVote\n"
+    )
+    t.wavetank("run", "--no-trace", t.scenario("x.scenario", text)).expect(1, out=OUTDATED)
 
 
-def test_no_step_is_accused_after_a_wiped_disk(t):
-    text = OLD_VOTE.replace("\n", "\ncrash n1\nrestart n1 wiped\n", 1)
-    t.wavetank("run", BUG, t.scenario("x.scenario", text)).expect(0)
+def test_a_step_is_judged_in_every_order(t):
+    x = t.scenario("x.scenario", f"{LONGER_LOG}cut n1 <-> n2\ntimeout n2\ntimeout n1\nsettle\n")
+    t.wavetank("run", x).expect(0)
+    t.wavetank("run", "--every-order", x).expect(1, out=OUTDATED)
+
+
+def test_a_wiped_disk_excuses_only_what_it_can_have_caused(t):
+    text = f"{LONGER_LOG}crash n4\nrestart n4 wiped\ntimeout n1\ndeliver n1 -> n3\n"
+    t.wavetank("run", t.scenario("x.scenario", text)).expect(1, out=OUTDATED)
+
+
+def test_a_known_file_hides_the_steps_that_it_names(t):
+    harm = (
+        "cluster 2\ntimeout n2\ncrash n2\nrestart n2\ntimeout n1\nsettle\n"
+        "# Cause for --known: Election Safety, after a restart: "
+        "voted for in term; voted for in term\n"
+        "# Rule for --known: vote_is_saved\n"
+    )
+    search = "--bug=vote_not_durable", "--seeds=1..30", "-j1", "--known=known"
+    t.write("known/x.scenario", f"{harm}# Further rules for --known: candidate_votes_for_itself\n")
+    fuzz(t, *search, code=0)
+    t.write("known/x.scenario", harm)
+    fuzz(t, *search, code=1)
+
+
+def test_every_run_of_a_search_is_judged(t):
+    _, summary = fuzz(t, "--bug=vote_not_durable", "--seeds=7001..7020", "-j1")
+    assert summary["outcomes"]["failed"] > 10
 
 
 @pytest.mark.slow
@@ -92,7 +128,7 @@ def test_it_is_a_finding_like_any_other(t):
 
 
 @pytest.mark.slow
-def test_neither_shards_nor_the_start_of_a_range_change_the_sample(t):
+def test_neither_shards_nor_the_start_of_a_range_change_the_failures(t):
     def failed(*arguments):
         lines = t.wavetank("fuzz", "--json", *arguments).expect(1).out.splitlines()
         return json.loads(lines[-1])["outcomes"]["failed"]

@@ -111,6 +111,8 @@ static void on_event(review *r, server *s, const trace_event *e)
     if (e == s->reaction.input &&
         reaction_takes(&s->reaction, TRACE_RPC_APPEND, /*reply=*/false)) {
         compare_logs(r, s);
+        if (s->reaction.message->head.term <= s->reaction.before.term)
+            s->reaction.acknowledged = s->acknowledged;
         if (!s->reaction.is_alone) /* in a batch, it may match entries that are not shown yet */
             allow_commit(s);
     }
@@ -135,6 +137,14 @@ static bool sender_leads_again(const review *r, const reaction *re)
     return sender->role_id == SIM_LEADER && sender->term == re->before.term;
 }
 
+/* Whether a yes is true for the leader of the server's own term, which it has reached. */
+static bool answers_present_leader(const review *r, const server *s, const trace_event *reply)
+{
+    const reaction *re = &s->reaction;
+    return trace_envelope_of(reply)->head.term == re->before.term && sender_leads_again(r, re) &&
+           trace_event_fields(reply).match <= re->acknowledged;
+}
+
 static void judge_stale(review *r, server *s, const trace_fields *f, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
@@ -143,12 +153,18 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
     const bool follows = re->input->delta->changed & SIM_STATE_LEADER &&
                          re->input->delta->leader == re->message->head.from &&
                          !sender_leads_again(r, re);
-    if (acknowledges || follows || changes_log(re)) {
+    /* It may take this occasion to handle or to answer a request of its own term. */
+    const uint64_t last = review_node(r, s->id)->last.index;
+    const bool takes_entries = changes_log(re) && !(last > re->before.last.index &&
+                                                    logs_was_offered(r, s, last));
+    const bool misleads = acknowledges && !answers_present_leader(r, s, reply);
+    if (misleads || follows || takes_entries) {
         trace_breach *b = review_accuse(
             r, s, FIGURE_2_stale_leader_is_refused, re->input,
             "is in term %" PRIu64 ", and accepts AppendEntries of term %" PRIu64 " from %s",
             re->before.term, re->message->head.term, r->t->names[re->message->head.from]);
         breach_set_entries(b, s->id, f->prev.index, f->end);
+        b->is_unsafe &= misleads || takes_entries;
     }
 }
 
@@ -242,6 +258,9 @@ static void judge_log_end(review *r, server *s, const trace_fields *f, const tra
     const reaction *re = &s->reaction;
     if (after->last.index <= f->end || !changes_log(re))
         return;
+    /* It may have kept a request that came too early (append_cache). */
+    if (logs_was_offered(r, s, after->last.index))
+        return;
     /* A server may win a later term in the same step, and append its own entries. */
     if (after->last.term > re->message->head.term && after->last.term == after->term)
         return;
@@ -276,6 +295,9 @@ static bool may_acknowledge_more(const review *r, const server *s, uint64_t matc
     uint64_t term;
     if (may_be_commit_index(r, s, match) || match < after->commit ||
         match <= after->snapshot.index)
+        return true;
+    /* An earlier request of this leader may have shown more (answers_from_state). */
+    if (match <= s->reaction.acknowledged || logs_was_offered(r, s, match))
         return true;
     return review_term_at(r, s->id, match, &term) && term == s->reaction.message->head.term;
 }
@@ -330,6 +352,14 @@ static bool follows_new_snapshot(const review *r, const server *s, const trace_f
     return snapshot.index == f->prev.index && snapshot.term == f->prev.term;
 }
 
+/* The server may first have handled a request that it had kept (append_cache). */
+static bool has_filled_gap(const review *r, const server *s, const trace_fields *f)
+{
+    uint64_t term;
+    return review_term_at(r, s->id, f->prev.index, &term) && term == f->prev.term &&
+           logs_was_offered(r, s, f->prev.index);
+}
+
 static void judge_acceptance(review *r, server *s, const trace_fields *f,
                              const trace_event *reply)
 {
@@ -337,6 +367,7 @@ static void judge_acceptance(review *r, server *s, const trace_fields *f,
     const uint64_t acknowledged = acknowledged_by(reply, f);
     if (re->fit == FIT_DIFFERS) {
         if (!follows_committed_entry(re, f) && !follows_new_snapshot(r, s, f) &&
+            !has_filled_gap(r, s, f) &&
             (acknowledged >= f->prev.index || reaction_effect(re, SIM_EVENT_APPEND)))
             accuse_of_mismatch(r, s, f);
         return;

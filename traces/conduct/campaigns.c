@@ -85,6 +85,14 @@ static bool counts_votes_otherwise(const review *r)
     return r->changes_members || r->has_other_votes || r->t->header.leader_resumes;
 }
 
+/* A follower may pass on what it has from the leader of its term (relays).  */
+static bool may_relay(const review *r, const server *s, const trace_envelope *m)
+{
+    const trace_node *n = review_node(r, s->id);
+    const trace_fields f = trace_fields_of(m);
+    return m->head.term == n->term && f.commit <= n->commit && logs_was_offered(r, s, f.end);
+}
+
 /* Only a leader sends AppendEntries.  But a server may show late that it leads, so this asks
  * only whether it can have won the request's term.  Votes of a later term are the matter of
  * may_be_of_earlier_office(). */
@@ -95,7 +103,7 @@ static void judge_sender(review *r, server *s, const trace_event *send)
     const uint64_t term = m->head.term;
     const sim_set votes = sim_one(s->id) | (s->votes_term == term ? s->votes_max : 0);
     if (n->role_id == SIM_LEADER || may_be_of_earlier_office(s, term) ||
-        counts_votes_otherwise(r) || !trace_fields_of(m).end ||
+        counts_votes_otherwise(r) || !trace_fields_of(m).end || may_relay(r, s, m) ||
         is_quorum(n, votes | s->unreadable))
         return;
     trace_breach *b =
@@ -113,7 +121,7 @@ static void on_delivery(server *s, const trace_event *e)
         count_vote(s, e);
     if (m->rpc == TRACE_RPC_PRE_VOTE && m->reply && !is_yes(e))
         s->pre_vote_refusals |= sim_one(m->head.from);
-    if (sim_is_request(sim_message_classify(m->type), SIM_RPC_TIMEOUT_NOW))
+    if (sim_is_request(m->kind, SIM_RPC_TIMEOUT_NOW))
         s->transfer = e;
 }
 
@@ -154,7 +162,7 @@ static void on_event(review *r, server *s, const trace_event *e)
  * Test: test_rule_excuses.py. */
 static bool may_ask_fewer(const review *r)
 {
-    return r->has_own_clock || r->changes_members;
+    return r->habits.has_own_clock || r->changes_members;
 }
 
 /* A new candidate names its own last entry, votes for itself, and asks every other voter.
@@ -220,7 +228,7 @@ static void judge_repetition(review *r, server *s, const trace_node *after)
     const sim_us us = re->input->at_us - s->first_request->at_us;
     if (is_timer(re->input, SIM_TIMER_ELECTION) && after->role_id == SIM_CANDIDATE &&
         after->term == trace_envelope_of(s->first_request)->head.term && !s->has_wrong_clock &&
-        !r->has_own_clock && us > PATIENCE_FACTOR * review_patience(r, s))
+        !r->habits.has_own_clock && us > PATIENCE_FACTOR * review_patience(r, s))
         review_accuse(r, s, FIGURE_2_campaign_is_repeated, re->input,
                       "still repeats its RequestVote of term %" PRIu64
                       " after %s, and does not raise its term",
@@ -303,7 +311,7 @@ static bool has_refused_pre_vote(const server *s)
  * test_rule_excuses.py. */
 static bool may_campaign_later(const review *r)
 {
-    return r->changes_members || r->has_own_clock;
+    return r->changes_members || r->habits.has_own_clock;
 }
 
 /* With pre-vote (thesis 9.6), a server must start its election once a quorum has granted it a

@@ -25,6 +25,23 @@ static void note_offer(server *s, const trace_event *delivery)
         s->offered = newest;
 }
 
+enum { REQUESTS_MAX = 256 }; /* the latest ones, among which an entry is looked for */
+
+bool logs_was_offered(const review *r, const server *s, uint64_t index)
+{
+    uint64_t term;
+    if (!review_term_at(r, s->id, index, &term))
+        return false;
+    for (size_t age = 1; age <= s->requests.n && age <= REQUESTS_MAX; age++) {
+        const trace_envelope *m = trace_envelope_of(s->requests.at[s->requests.n - age]);
+        const trace_fields f = trace_fields_of(m);
+        if (m->head.term == review_node(r, s->id)->term && index > f.prev.index &&
+            index <= f.end && trace_fields_entry_term(&f, index) == term)
+            return true;
+    }
+    return false;
+}
+
 /* Thesis 5.1: only a log that has the snapshot's last entry keeps what follows it. */
 static void judge_snapshot(review *r, server *s, const trace_event *e)
 {
@@ -103,7 +120,6 @@ static void judge_late_append(review *r, server *s, const trace_event *e)
 /* Finds the entry that precedes this one in the latest request that has brought it. */
 static bool find_offered_previous(const server *s, sim_entry_id entry, sim_entry_id *previous)
 {
-    enum { REQUESTS_MAX = 256 };
     for (size_t age = 1; age <= s->requests.n && age <= REQUESTS_MAX; age++) {
         const trace_fields f = trace_event_fields(s->requests.at[s->requests.n - age]);
         if (entry.index <= f.prev.index || entry.index > f.end ||
@@ -201,6 +217,13 @@ static void judge_truncation(review *r, server *s, const trace_event *e)
         judge_late_deletion(r, s, e);
 }
 
+/* Whether the input is an AppendEntries that has this entry, so that appends.c judges it. */
+static bool reaction_names(const reaction *re, uint64_t index)
+{
+    return reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/false) &&
+           index <= trace_fields_of(re->message).end;
+}
+
 static void on_event(review *r, server *s, const trace_event *e)
 {
     const bool acknowledges =
@@ -223,7 +246,7 @@ static void on_event(review *r, server *s, const trace_event *e)
         judge_truncation(r, s, e);
     if (e->kind != SIM_EVENT_APPEND || !e->as->append.n)
         return;
-    if (!s->reaction.is_prompt)
+    if (!s->reaction.is_prompt || !reaction_names(&s->reaction, e->as->append.index))
         judge_late_match(r, s, e);
     if (may_be_of_stopped_thread(s))
         judge_late_append(r, s, e);

@@ -44,7 +44,7 @@ static void take_office(const review *r, server *s, const trace_event *e)
 /* For an AppendEntries.  A missing `prev` says nothing if no request of the run shows one. */
 static bool is_only_heartbeat(const review *r, const trace_fields *f)
 {
-    return r->shows_prev && f->has_commit && !f->has_prev;
+    return r->habits.shows_prev && f->has_commit && !f->has_prev;
 }
 
 /* Closes the duties that this request may fulfill. */
@@ -166,7 +166,7 @@ static void count_futile_retry(review *r, server *s, sim_id follower)
  * hashicorp/raft does.  Test: random runs of hashicorp/raft. */
 static bool may_await_answer(const review *r, const progress *p)
 {
-    return !p->is_answered && (p->idle_timer || r->has_own_clock);
+    return !p->is_answered && (p->idle_timer || r->habits.has_own_clock);
 }
 
 /* Takes the reply to an AppendEntries or to a snapshot. */
@@ -237,10 +237,12 @@ static void on_event(review *r, server *s, const trace_event *e)
         r->write = e;
     if (!leads(r, s))
         return;
-    if (e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->reply)
-        note_request(r, s, e);
     if (e->kind == SIM_EVENT_DELIVER && answers_replication(trace_envelope_of(e)))
         note_reply(r, s, e);
+    if (r->only_safety) /* the rest is about duties */
+        return;
+    if (e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->reply)
+        note_request(r, s, e);
     if (e->kind == SIM_EVENT_APPEND)
         note_new_entries(r, s, e);
     if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status != SIM_STATUS_TIMEOUT)
@@ -265,7 +267,7 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
     const uint64_t old_last = re->before.last.index, last = after->last.index;
     trace_breach *b = NULL;
     if (after->role_id != SIM_LEADER) {
-        if (append && re->input->kind == SIM_EVENT_REQUEST)
+        if (append && re->input->kind == SIM_EVENT_REQUEST && !logs_was_offered(r, s, last))
             b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
                               "is %s, and appends %s for a client", after->role,
                               trace_entry(after->last).text);
@@ -323,7 +325,7 @@ static bool may_tell_lower_commit(const review *r, const server *s, sim_id follo
                                   const trace_fields *f)
 {
     if (f->commit >= f->end || f->commit >= s->peers[follower].acknowledged_min ||
-        r->has_own_clock)
+        r->habits.has_own_clock)
         return true;
     uint64_t term;
     return !review_term_at(r, s->id, s->reaction.before.commit, &term) ||
@@ -436,7 +438,7 @@ static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us
 static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 {
     progress *p = &s->peers[id];
-    const sim_us limit_us = r->has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
+    const sim_us limit_us = r->habits.has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
     /* A library may wait for its calls, and TCP can hold those up long after a cut. */
     if (p->heartbeat.step && sim_has(stalled, id))
         p->heartbeat.since_us = s->free_us;

@@ -88,7 +88,10 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     trace_breach *b = &out->at[out->n];
     /* An excused breach stays beyond the end of the list, where the caller can fill it in. */
-    if (!is_excused_by_error(s, rule, step))
+    const bool is_of_safety = check_rule_is_about_a_step(check_rule_named(trace_rules[rule].name));
+    const bool is_wanted =
+        (is_of_safety || !r->only_safety) && trace_model_seq(r->model) >= r->judged;
+    if (is_wanted && !is_excused_by_error(s, rule, step))
         out->n++;
     *b = (trace_breach){.rule = &trace_rules[rule],
                         .seq = step->seq,
@@ -97,8 +100,8 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                         .topic = trace_rules[rule].topic,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
-    b->is_unsafe = r->has_passed && !r->lacks_proof &&
-                   check_rule_is_about_a_step(check_rule_named(b->rule->name));
+    b->is_unsafe = r->has_passed && !r->lacks_proof && is_of_safety;
+    b->has_excuse = excuses_cover(r, s, rule);
     b->row = row_of(r, b->deed);
     find_terms(r, s, step, b);
     return b;
@@ -130,7 +133,7 @@ sim_us review_patience(const review *r, const server *s)
 {
     /* A heuristic.  The timeouts of a library with its own clock may be longer than the
      * options. */
-    return review_timeout(r, s).high * (r->has_own_clock ? 10 : 2);
+    return review_timeout(r, s).high * (r->habits.has_own_clock ? 10 : 2);
 }
 
 const trace_event *review_request(const review *r, const trace_event *reply)
@@ -177,6 +180,8 @@ bool review_write_completes(const review *r, server *s, const trace_event *now)
         if (trace_disk_op(e) == SIM_DISK_OP_DURABLE && e->as->disk.write >= write)
             return true;
     }
+    if (e == r->end && r->is_open)
+        return true;
     /* No later write completes before `e` either.  Remembering that spares each further message
      * of a server with a stuck disk the same search. */
     s->writes_fail_until = e[-1].seq;

@@ -23,8 +23,8 @@
  * change when the trace gets an event for it, which may be later than the change itself.
  *
  * Most excuses are named predicates, whose comment gives the legal behavior and its test. A
- * name in capitals is a style of tests/engines/styles/style.h, and "habit" refers to
- * tests/engines/habit_engine.py. bench/false_breaches.c judges random runs, also those of the
+ * name in capitals is a style of tests/engines/styles/style.h, "habit" refers to
+ * tests/engines/habit_engine.py, and a name like split_save to tests/engines/designs.py. bench/false_breaches.c judges random runs, also those of the
  * styles.
  *
  * A server with a stopped thread, or with a handler that has not returned, is judged only by
@@ -62,8 +62,10 @@ typedef struct reaction {
     bool is_complete;      /* at its end: it is alone, and nothing more can follow from it */
     bool is_awaited;       /* a reply whose request the server cannot have given up yet */
     bool may_guard;        /* the server may still believe in a leader (thesis 4.2.3) */
+    bool was_vote_bound;   /* of a RequestVote: see is_bound() in votes.c */
     bool is_term_new;      /* no server has been in the message's term before */
     log_fit fit;           /* of the `prev` of an AppendEntries */
+    uint64_t acknowledged; /* of an AppendEntries: the highest index so far, in its term */
     sim_entry_id at_prev;  /* the server's own entry there; 0@0: none */
     sim_entry_id conflict; /* its first entry that differs from one of the request; 0@0: none */
 } reaction;
@@ -78,6 +80,7 @@ typedef struct duty {
 /* What a leader can know of another server in its term. */
 typedef struct progress {
     uint64_t acknowledged_min, acknowledged_max; /* certainly, and possibly */
+    uint64_t known_max;                          /* the highest `vouched` that has arrived */
     uint64_t sent;                               /* the highest index of any request */
     const trace_event *last_sent;
     bool is_answered;   /* last_sent is */
@@ -116,6 +119,17 @@ typedef struct server {
     const trace_event *term_step;     /* in which it entered its term, or NULL */
     event_list promises;              /* its acknowledgments, and its commits as a leader */
     const trace_event *storage_error; /* the latest one, or NULL */
+
+    /* What it has promised. */
+    uint64_t sent_term_max; /* the highest term of its messages, or in which it has led */
+    sim_id bound_vote;      /* the latest vote that it has sent or counted */
+    uint64_t bound_term;    /* of that vote */
+    const trace_event *dropped_vote; /* the latest change of a vote that was not bound yet */
+    sim_id dropped_for;              /* the candidate of the vote before that change */
+
+    /* Faults outside Raft's model (excuses.c). */
+    bool has_lost_data;
+    bool is_misled;
 
     /* What its own files must keep (restarts.c). */
     event_list confirmations;      /* of entries, by rising index */
@@ -182,6 +196,8 @@ static inline uint64_t review_term_of_office(const server *s, const trace_node *
 /* What is known of a message, by the seq of its send. */
 typedef struct message_facts {
     const trace_event *next; /* an AppendEntries: the next one on its link, or NULL */
+    uint64_t vouched;        /* see note_vouched() in commits.c */
+    bool misleads;           /* see excuses.c */
     bool is_answered;
     bool is_prompt_reply; /* it was sent in a reaction that had only its request to answer */
     bool is_due_refusal;  /* a reply to a request whose `prev` did not match */
@@ -201,16 +217,16 @@ typedef struct review {
     bool pre_votes_name_next_term;
     uint64_t committed; /* the highest index that any server has committed */
     uint64_t decided;   /* the same for a leader that has not shown its commit yet */
-    bool has_own_clock; /* it asks for wake-ups, so the options need not be its timeouts */
-    bool defers_inputs; /* it has been seen to handle an input in a later call */
-    bool shows_prev;    /* some request has that field */
+    trace_habits habits;
     bool reports_applies;
     bool has_other_votes; /* it declares another design of elections */
     bool changes_members; /* some server has had a membership entry */
     bool is_hosted;       /* an adapter makes its reports */
     bool has_passed;      /* see trace_breaches_find_in_passed() */
+    bool only_safety;     /* see trace_breaches_find_unsafe() */
     bool lacks_proof;     /* from here on, no step can be called unsafe */
-    bool shows_vote;      /* some node grants one */
+    bool is_open;         /* the run goes on after `end` */
+    uint64_t judged;      /* see trace_stretch */
     const char *members_in_deed, *members_in_row; /* of the latest review_members(), or NULL */
 
     /* If the last event is a violation.  Otherwise these are NULL and RULE_COUNT. */
@@ -344,6 +360,19 @@ void calls_follow(review *r, const trace_event *e);
 
 /* Whether a leader has no quorum for this entry without its own copy. */
 bool commits_need_own_copy(const review *r, const server *s, uint64_t index);
+
+/* ---- excuses.c ---- */
+
+/* Takes each event, before the rules do. */
+void excuses_follow(review *r, const trace_event *e);
+/* Whether a fault outside Raft's model can have made the server break this rule now. */
+bool excuses_cover(const review *r, const server *s, conduct_rule rule);
+
+/* ---- logs.c ---- */
+
+/* Whether the server's log has this index from a request of its present term, which may have
+ * come in any earlier step.  Up to there, the log is then that of the term's leader. */
+bool logs_was_offered(const review *r, const server *s, uint64_t index);
 
 /* ---- members.c ---- */
 

@@ -33,6 +33,10 @@ static void on_event(review *r, server *s, const trace_event *e)
     }
     if (e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER)
         s->led_term = s->reaction.before.term;
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        s->sent_term_max = sim_max(s->sent_term_max, review_node(r, s->id)->term);
+    if (e->kind == SIM_EVENT_SEND && trace_envelope_of(e)->rpc != TRACE_RPC_PRE_VOTE)
+        s->sent_term_max = sim_max(s->sent_term_max, trace_envelope_of(e)->head.term);
     if (e->kind != SIM_EVENT_TERM)
         return;
     const bool falls = e->as->term.to < e->as->term.from;
@@ -44,7 +48,8 @@ static void on_event(review *r, server *s, const trace_event *e)
     else if (falls)
         review_accuse(r, s, FIGURE_2_term_never_falls, e,
                       "goes from term %" PRIu64 " back to term %" PRIu64, e->as->term.from,
-                      e->as->term.to);
+                      e->as->term.to)
+            ->is_unsafe &= s->sent_term_max > e->as->term.to;
     s->term_step = e->cause ? e : NULL; /* a preset is no step */
 }
 
@@ -105,7 +110,7 @@ static void judge_higher_term(review *r, server *s, const trace_node *after)
  * later (LATE_SAVE), or by another design of elections (LEADER_AS_VOTE). */
 static bool has_other_reason_to_resign(const review *r, const server *s, uint64_t term)
 {
-    return r->has_other_votes || r->changes_members || r->has_own_clock || s->heard_term > term;
+    return r->has_other_votes || r->changes_members || r->habits.has_own_clock || s->heard_term > term;
 }
 
 /* Whether a message can be a reason to become a follower without a new term.  This is a

@@ -47,7 +47,7 @@ static bool must_campaign(const review *r, const server *s)
  * test_rule_excuses.py. */
 static bool may_wait_on(const review *r, const server *s, sim_us waited_us)
 {
-    return r->has_own_clock || (s->contact && waited_us < review_timeout(r, s).high);
+    return r->habits.has_own_clock || (s->contact && waited_us < review_timeout(r, s).high);
 }
 
 static void judge_idle_timer(review *r, server *s)

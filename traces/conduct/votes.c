@@ -31,7 +31,7 @@ static bool may_guard_at_delivery(const review *r, const server *s, const trace_
         return true;
     /* Others guard for an election timeout, which we can measure only on a clock that we know.
      */
-    if (s->has_wrong_clock || r->has_own_clock)
+    if (s->has_wrong_clock || r->habits.has_own_clock)
         return true;
     const trace_event *since = start_of_guard(s);
     if (!since)
@@ -46,23 +46,95 @@ static bool may_have_asked(const server *s, sim_id candidate, uint64_t term)
     return s->asked_in[candidate] >= term || sim_has(s->unreadable, candidate);
 }
 
+/* A vote "binds" from when the server sends it or counts it.  Until then it is only a value in the
+ * store, such as the vote of the term before while term and vote are two writes (split_save).
+ * The vote of a preset counts as sent. */
+static bool is_bound(const server *s, sim_id candidate, uint64_t term)
+{
+    return s->bound_vote == candidate && s->bound_term == term;
+}
+
+static void bind_vote(server *s, sim_id candidate, uint64_t term)
+{
+    if (term < s->bound_term)
+        return;
+    s->bound_vote = candidate;
+    s->bound_term = term;
+}
+
+static void accuse_of_changed_vote(review *r, server *s, const trace_event *e, sim_id earlier)
+{
+    const sim_id candidate = e->as->vote.candidate;
+    if (candidate)
+        review_accuse(r, s, FIGURE_2_vote_is_kept, e,
+                      "has voted for %s in term %" PRIu64 ", and now votes for %s",
+                      r->t->names[earlier], e->as->vote.term, r->t->names[candidate]);
+    else
+        review_accuse(r, s, FIGURE_2_vote_is_kept, e, "forgets its vote for %s in term %" PRIu64,
+                      r->t->names[earlier], e->as->vote.term);
+}
+
+/* The server sends or counts this vote.  That may have waited for a write, while the server has
+ * dropped the vote. */
+static void use_vote(review *r, server *s, sim_id candidate, uint64_t term)
+{
+    const trace_node *n = review_node(r, s->id);
+    if (s->dropped_vote && s->dropped_for == candidate && s->dropped_vote->as->vote.term == term &&
+        n->term == term && vote_of(r, n) != candidate) {
+        accuse_of_changed_vote(r, s, s->dropped_vote, candidate);
+        s->dropped_vote = NULL;
+    }
+    bind_vote(s, candidate, term);
+}
+
+/* Whether the same call changes the vote again. */
+static bool only_passes_through(const review *r, const trace_event *vote)
+{
+    for (const trace_event *e = vote + 1; e < r->end && e->at_us == vote->at_us; e++) {
+        if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_COMMAND)
+            break;
+        if (e->kind == SIM_EVENT_VOTE && e->cause == vote->cause)
+            return true;
+    }
+    return false;
+}
+
 static void judge_new_vote(review *r, server *s, const trace_event *e)
 {
     assert(e->kind == SIM_EVENT_VOTE && !r->has_other_votes);
     const trace_node *n = review_node(r, s->id);
     const sim_id candidate = e->as->vote.candidate;
     const uint64_t term = e->as->vote.term;
-    if (*n->vote && term == n->term && candidate)
-        review_accuse(r, s, FIGURE_2_vote_is_kept, e,
-                      "has voted for %s in term %" PRIu64 ", and now votes for %s", n->vote,
-                      term, r->t->names[candidate]);
-    else if (*n->vote && term == n->term)
-        review_accuse(r, s, FIGURE_2_vote_is_kept, e,
-                      "forgets its vote for %s in term %" PRIu64, n->vote, term);
-    else if (candidate && candidate != s->id && !may_have_asked(s, candidate, term))
+    const sim_id earlier = *n->vote && term == n->term ? vote_of(r, n) : 0;
+    if (earlier && is_bound(s, earlier, term)) {
+        accuse_of_changed_vote(r, s, e, earlier);
+    } else if (earlier) {
+        s->dropped_vote = e;
+        s->dropped_for = earlier;
+    } else if (candidate && candidate != s->id && !may_have_asked(s, candidate, term) &&
+               !only_passes_through(r, e)) {
         review_accuse(r, s, FIGURE_2_new_term_has_no_vote, e,
                       "has a vote for %s in term %" PRIu64 ", in which %s has not asked for it",
                       r->t->names[candidate], term, r->t->names[candidate]);
+    }
+}
+
+static void follow_used_votes(review *r, server *s, const trace_event *e)
+{
+    const trace_node *n = review_node(r, s->id);
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.to == SIM_LEADER)
+        use_vote(r, s, s->id, n->term);
+    if (e->kind == SIM_EVENT_VOTE && !e->cause)
+        bind_vote(s, e->as->vote.candidate, e->as->vote.term);
+    if (e->kind != SIM_EVENT_SEND)
+        return;
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->rpc == TRACE_RPC_VOTE && !m->reply)
+        use_vote(r, s, s->id, m->head.term);
+    else if (m->rpc == TRACE_RPC_VOTE && m->answer != TRACE_NO)
+        use_vote(r, s, m->head.to, m->head.term);
+    else if (m->kind.rpc == SIM_RPC_OTHER && *n->vote) /* it may mean anything */
+        bind_vote(s, vote_of(r, n), n->term);
 }
 
 static void judge_sent_vote(review *r, server *s, const trace_event *send)
@@ -81,7 +153,9 @@ static void on_event(review *r, server *s, const trace_event *e)
 {
     const trace_envelope *m = sim_event_is_message(e->kind) ? trace_envelope_of(e) : NULL;
     if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_VOTE && !m->reply) {
-        s->reaction.may_guard = may_guard_at_delivery(r, s, e);
+        const trace_node *n = review_node(r, s->id);
+        s->reaction.may_guard = !r->only_safety && may_guard_at_delivery(r, s, e);
+        s->reaction.was_vote_bound = is_bound(s, vote_of(r, n), n->term);
         if (m->head.term > s->asked_in[m->head.from])
             s->asked_in[m->head.from] = m->head.term;
     }
@@ -92,6 +166,7 @@ static void on_event(review *r, server *s, const trace_event *e)
     r->highest_term = sim_max(r->highest_term, e->delta->term);
     if (r->has_other_votes)
         return;
+    follow_used_votes(r, s, e);
     if (e->kind == SIM_EVENT_VOTE && e->cause)
         judge_new_vote(r, s, e);
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_VOTE && m->reply && is_yes(e))
@@ -105,6 +180,15 @@ static bool is_behind_voter(const review *r, const server *s, sim_entry_id log)
            is_behind(log, review_node(r, s->id)->last);
 }
 
+/* A server may answer any request with its present term and vote (answers_from_state). */
+static bool repeats_own_vote(const review *r, const server *s)
+{
+    const reaction *re = &s->reaction;
+    const trace_event *reply = reaction_reply(re);
+    return reply && trace_envelope_of(reply)->head.term == re->before.term &&
+           vote_of(r, &re->before) == re->message->head.from;
+}
+
 /* earlier_vote: the one that the server had given in the request's term, or 0. */
 static void judge_grant(review *r, server *s, sim_id earlier_vote)
 {
@@ -112,13 +196,15 @@ static void judge_grant(review *r, server *s, sim_id earlier_vote)
     const sim_message *m = &re->message->head;
     const char *candidate = r->t->names[m->from];
     const trace_fields f = trace_fields_of(re->message);
+    if (m->term < re->before.term && repeats_own_vote(r, s))
+        return;
     if (m->term < re->before.term)
         review_accuse(r, s, FIGURE_2_stale_candidate_is_refused, re->input,
                       "is in term %" PRIu64
                       ", and grants %s a vote that it asked for in term %" PRIu64,
                       re->before.term, candidate, m->term)
             ->whose = m->from;
-    else if (earlier_vote && earlier_vote != m->from)
+    else if (earlier_vote && earlier_vote != m->from && re->was_vote_bound)
         review_accuse(r, s, FIGURE_2_second_candidate_is_refused, re->input,
                       "has voted for %s in term %" PRIu64 ", and grants its vote to %s, too",
                       re->before.vote, m->term, candidate);
@@ -267,18 +353,21 @@ static void on_reaction(review *r, server *s)
         review_accuse(r, s, FIGURE_2_new_term_has_no_vote, re->input,
                       "enters term %" PRIu64 " with a vote for itself, without a campaign",
                       after->term);
-    if (reaction_takes(re, TRACE_RPC_PRE_VOTE, /*reply=*/false))
+    if (!r->only_safety && reaction_takes(re, TRACE_RPC_PRE_VOTE, /*reply=*/false))
         judge_pre_vote(r, s, after);
     if (!reaction_takes(re, TRACE_RPC_VOTE, /*reply=*/false))
         return;
     const trace_event *reply = reaction_reply(re);
     const sim_id earlier_vote =
         re->message->head.term == re->before.term ? vote_of(r, &re->before) : 0;
-    const trace_event *vote = reaction_effect(re, SIM_EVENT_VOTE);
-    if (is_yes(reply) || (vote && vote->as->vote.candidate == re->message->head.from &&
-                          vote->as->vote.term == re->message->head.term))
+    /* Without a refusal, a grant may be waiting for the disk. */
+    const bool has_new_vote = reaction_effect(re, SIM_EVENT_VOTE) &&
+                              vote_of(r, after) == re->message->head.from &&
+                              after->term == re->message->head.term;
+    const bool refuses = reply && trace_envelope_of(reply)->answer == TRACE_NO;
+    if (is_yes(reply) || (has_new_vote && !refuses))
         judge_grant(r, s, earlier_vote);
-    if (!is_yes(reply) && owes_vote(r, s, earlier_vote))
+    if (!r->only_safety && !is_yes(reply) && owes_vote(r, s, earlier_vote))
         judge_refusal(r, s, reply);
 }
 

@@ -82,8 +82,9 @@ static message_slot *slot_of(message_slot *slots, size_t n, uint64_t id)
     return &slots[i];
 }
 
-static void add_message(struct trace_index *x, uint64_t id, const trace_envelope *message)
+void trace_add_envelope(trace *t, uint64_t id, const trace_envelope *message)
 {
+    struct trace_index *x = t->index;
     if (x->used++ >= x->slots_n / 4 * 3) {
         const size_t n = x->slots_n ? x->slots_n * 2 : 64;
         message_slot *slots = sim_alloc(n * sizeof *slots);
@@ -241,6 +242,13 @@ void trace_set_library_text(trace *t, trace_event *e, trace_library_text text)
     e->library = kept.output || kept.reports ? copy(t, &kept, sizeof kept) : NULL;
 }
 
+trace_event *trace_new_event(trace *t)
+{
+    t->events = sim_grow(t->events, &t->index->events_capacity, (size_t)t->events_n + 1,
+                         sizeof *t->events);
+    return &t->events[t->events_n++];
+}
+
 static void keep_event(trace *t, const trace_record *record)
 {
     static const sim_state unchanged;
@@ -268,9 +276,7 @@ static void keep_event(trace *t, const trace_record *record)
         trace_parse_links(&t->header, kept.as.links.text, to);
         kept.as.links.to = share(t, to, t->header.nodes_n * sizeof *to, false);
     }
-    t->events = sim_grow(t->events, &t->index->events_capacity, (size_t)t->events_n + 1,
-                         sizeof *t->events);
-    t->events[t->events_n++] = (trace_event){
+    *trace_new_event(t) = (trace_event){
         from->seq,
         from->at,
         from->cause,
@@ -341,7 +347,7 @@ void trace_add(trace *t, trace_record *record, bool keep)
     sim_event *e = &record->is;
     if (e->kind == SIM_EVENT_SEND) {
         e->as.message.claim = record->message.claim = trace_classify(&record->message);
-        add_message(t->index, e->as.message.id, keep_envelope(t, &record->message, keep));
+        trace_add_envelope(t, e->as.message.id, keep_envelope(t, &record->message, keep));
     }
     if (sim_event_is_message(e->kind)) {
         const trace_envelope *message = trace_find_envelope(t, e->as.message.id);
@@ -350,7 +356,7 @@ void trace_add(trace *t, trace_record *record, bool keep)
         if (message && (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP))
             ((trace_envelope *)message)->ends = true;
         if (e->kind == SIM_EVENT_DUPLICATE)
-            add_message(t->index, e->as.message.copy, message);
+            trace_add_envelope(t, e->as.message.copy, message);
     }
     if (e->kind == SIM_EVENT_VIOLATION && !t->violated)
         t->violated = keep_text(t, e->as.violation.invariant);

@@ -11,6 +11,9 @@ void trace_set_header(trace *t, const trace_header *header);
 /* Registers the event's message and derives the typed form of its links and members.
  * With keep, a deep copy is appended to the events. */
 void trace_add(trace *t, trace_record *record, bool keep);
+/* For a caller that makes its own copies: appends an event, which the caller must fill in. */
+trace_event *trace_new_event(trace *t);
+void trace_add_envelope(trace *t, uint64_t id, const trace_envelope *message);
 /* Copies the text into the trace. */
 void trace_set_library_text(trace *t, trace_event *e, trace_library_text text);
 /* Inserts an event at its seq and renumbers those after it. */

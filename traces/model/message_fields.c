@@ -26,6 +26,8 @@ static bool read_number(const trace_envelope *m, const char *name, uint64_t *out
 trace_fields trace_fields_of(const trace_envelope *m)
 {
     assert(m->type);
+    if (m->fields)
+        return *m->fields;
     trace_fields f = {0};
     const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
     f.has_prev = !m->reply && read_entry(m, "prev", &f.prev);
@@ -39,18 +41,25 @@ trace_fields trace_fields_of(const trace_envelope *m)
     f.has_entries = entries != NULL;
     f.entries = entries ? entries->texts : NULL;
     f.entries_n = entries ? entries->n : 0;
-    f.has_range = f.has_prev && f.has_entries;
-    f.end = f.prev.index + (f.has_range ? f.entries_n : 0);
+    trace_fields_complete(m, &f);
+    return f;
+}
+
+void trace_fields_complete(const trace_envelope *m, trace_fields *f)
+{
+    f->has_range = f->has_prev && f->has_entries;
+    f->end = f->prev.index + (f->has_range ? f->entries_n : 0);
     /* A library may fill a heartbeat's fields with zeros.  But `prev 0@0` together with a
      * commit index is meant as the start of the log. */
-    const bool is_about_log = f.end || (f.has_prev && f.commit);
-    f.is_bare = m->rpc == TRACE_RPC_APPEND && !is_about_log;
-    return f;
+    const bool is_about_log = f->end || (f->has_prev && f->commit);
+    f->is_bare = m->rpc == TRACE_RPC_APPEND && !is_about_log;
 }
 
 uint64_t trace_fields_entry_term(const trace_fields *f, uint64_t index)
 {
     assert(f->has_range && index > f->prev.index && index <= f->end);
+    if (f->terms)
+        return f->terms[index - f->prev.index - 1];
     sim_entry_id id = {0};
     trace_parse_point(f->entries[index - f->prev.index - 1], &id);
     return id.term;
@@ -84,6 +93,8 @@ static uint8_t answer_of(const trace_envelope *m)
 /* The index up to which a reply accepts a log: its `match`, or the "5@2" of a snapshot. */
 static uint64_t accepted_index(const trace_envelope *reply)
 {
+    if (reply->fields)
+        return reply->rpc == TRACE_RPC_APPEND ? reply->fields->match : reply->fields->last.index;
     const trace_value *held = reply->rpc == TRACE_RPC_APPEND
                                   ? trace_own(reply, "match", TRACE_NUMBER)
                                   : trace_own(reply, "last", TRACE_TEXT);

@@ -19,6 +19,7 @@ typedef struct trace_fields {
     uint64_t round;        /* of heartbeats; a reply repeats that of its request (thesis 6.4) */
     uint64_t end;          /* the index of the last entry, or of `prev` without entries */
     const char *const *entries; /* each like `2@1 command "add 1"` */
+    const uint64_t *terms;      /* of the entries, in place of `entries` in a bare trace */
     uint32_t entries_n;
     bool has_prev, has_last, has_commit, has_match, has_refused_prev, has_round;
     bool has_entries; /* the message lists its entries, even if there are none */
@@ -27,6 +28,8 @@ typedef struct trace_fields {
 } trace_fields;
 
 trace_fields trace_fields_of(const trace_envelope *m);
+/* Sets has_range, end and is_bare, which follow from the other members. */
+void trace_fields_complete(const trace_envelope *m, trace_fields *f);
 static inline trace_fields trace_event_fields(const trace_event *e)
 {
     return trace_fields_of(trace_envelope_of(e));

@@ -8,6 +8,7 @@
  * A run depends only on the space, the seed and the engine of sim_engine_used(). */
 #ifndef SCENARIOS_SEARCH_GENERATE_RANDOM_RUN_H
 #define SCENARIOS_SEARCH_GENERATE_RANDOM_RUN_H
+#include "scenarios/run/step_watch.h"
 #include "scenarios/search/drill.h"
 #include "scenarios/search/moves.h"
 #include "scenarios/search/verdict.h"
@@ -28,7 +29,8 @@ typedef struct search_space {
     uint32_t starts_n; /* 0: each seed chooses its own cluster */
     /* Gets the verdict of each failing run that has no starting scenario; or NULL. */
     search_witness *witness;
-    struct search_recording *recording; /* gets the trace of a run that is no drill; or NULL */
+    bool finds_remarks; /* in a sample of the runs */
+    uint64_t window;    /* as in step_watch_options */
     /* A run ends early when this becomes true.  Only a crash is then a result.  May be NULL. */
     const volatile bool *stop;
     /* Threads are neither stopped nor shuffled.  Any edit of a library moves its stopping
@@ -47,7 +49,7 @@ enum { SEARCH_MOVES_MAX = 1000, SEARCH_OPTIONS_MAX = 24 };
  * engine kills the process. */
 typedef struct search_run {
     uint64_t seed, events, digest;
-    uint64_t narrated_events; /* that a recording has added; `events` is without them */
+    uint64_t narrated_events; /* that random_watch.h has added; `events` is without them */
     uint64_t library_reached; /* see sim_library_reached() */
     size_t start_bytes;       /* how much of its starting scenario it uses */
     uint32_t nodes, voters;
@@ -60,6 +62,8 @@ typedef struct search_run {
     bool endless;          /* a command passed its limit of events */
     bool needs_more_time;  /* a probe did, so the run is played again with longer waits */
     bool was_repeated;     /* for that reason */
+    bool is_unproven;      /* it has an unsafe step, and a last probe that may time out */
+    step_remarks remarks;
     run_caveats caveats;
     search_drill drill; /* it stands in the place of the moves */
     uint32_t phases;    /* a bit for each phase with a tactic that has made a move (plan.h) */
@@ -68,8 +72,9 @@ typedef struct search_run {
     char unsupported[SEARCH_CAUSE_BYTES]; /* why its result is VERDICT_NOT_APPLICABLE */
 } search_run;
 
-/* Generates and plays the run of a seed.  `observer` may be NULL; it does not see the end of a
- * wait that had to be made longer.  search_judge() has the last word on a finding. */
+/* Generates and plays the run of a seed, and judges its steps.  `observer` may be NULL; it does
+ * not see the end of a wait that had to be made longer.  search_judge() has the last word on a
+ * finding. */
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
 /* Appends the line that turns on these modes, a bit for each; nothing if there is none. */

@@ -89,7 +89,9 @@ static bool visit(search *s)
     const uint64_t hash = orders_walk_fingerprint(&s->walk);
     const uint64_t fingerprint = hash ? hash : 1;
     uint64_t *slot = slot_for(s->visited, s->slots, fingerprint);
-    if (*slot && !s->options->brute_force)
+    /* An unsafe step may leave no mark in the state, so such an order goes on to its end. */
+    if (*slot && !s->options->brute_force &&
+        !(s->walk.watch && step_watch_has_unsafe_step(s->walk.watch)))
         return false;
     if (is_at_state_limit(s)) {
         s->verdict = ORDERS_STATE_LIMIT;
@@ -153,7 +155,7 @@ static bool backtrack(search *s)
     choice *latest = &s->path[s->depth - 1];
     latest->taken++;
     if (latest->checkpoint)
-        sim_checkpoint_restore(s->walk.cluster, latest->checkpoint);
+        orders_walk_restore(&s->walk, latest->checkpoint);
     else
         repeat_path(s, s->depth - 1);
     return s->verdict == ORDERS_HOLDS;

@@ -1,10 +1,11 @@
 /* walk.h - one run of a scenario as a sequence of moves, with a choice before each move.
  *
  * All that changes during a walk is in its cluster's memory, so restoring a checkpoint of the
- * cluster takes the walk back as well. */
+ * cluster takes the walk back as well.  Only the watch of its steps has to be told. */
 #ifndef SCENARIOS_SEARCH_ORDERS_WALK_H
 #define SCENARIOS_SEARCH_ORDERS_WALK_H
 #include "scenarios/lang/stepper.h"
+#include "scenarios/run/step_watch.h"
 #include "scenarios/search/orders/every_order.h"
 #include "scenarios/search/orders/transcript.h"
 
@@ -44,6 +45,8 @@ typedef struct orders_walk {
     orders_transcript *transcript; /* set before a start to have the moves written; or NULL */
     sim *cluster;
     scenario_stepper *stepper;
+    step_watch *watch; /* NULL: the steps are not judged */
+    scenario_last_check last_check;
     struct orders_position *position;
     scenario_outcome outcome;      /* the stepper's, during a move */
     run_judgment judgment;         /* of the run that has ended last */
@@ -61,6 +64,7 @@ orders_status orders_walk_start(orders_walk *w, scenario_diagnostics *mistakes);
 void orders_walk_moves(const orders_walk *w, orders_moves *out);
 /* Makes one of these moves. */
 orders_status orders_walk_move(orders_walk *w, orders_move move);
+void orders_walk_restore(orders_walk *w, const sim_checkpoint *checkpoint);
 /* Equal for two points from which the same moves lead to the same results. */
 uint64_t orders_walk_fingerprint(const orders_walk *w);
 

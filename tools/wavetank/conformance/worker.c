@@ -11,7 +11,6 @@
  * TASK_REPLAY runs it in the worker itself. */
 #include "scenarios/search/activity.h"
 #include "scenarios/search/flat_text.h"
-#include "scenarios/search/sampled_seed.h"
 #include "scenarios/search/shrink/shrinker.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/conformance/conformance.h"
@@ -156,7 +155,7 @@ static bool play_again(void *self, uint64_t *digest)
     if (r->trial)
         search_judge(r->trial, &verdict);
     else
-        search_run_sampled_seed(&r->state->space, r->seed, NULL, r->state->played, NULL);
+        search_run_seed(&r->state->space, r->seed, NULL, r->state->played);
     *digest = r->trial ? verdict.digest : r->state->played->digest;
     return true;
 }
@@ -329,8 +328,8 @@ static void call_seed(void *data)
     seed_call *call = data;
     const sim_observer observer = {search_activity_observe, &call->state->result.activity};
     const bool is_lab = lab_started_parts(sim_engine_used()->version) != 0;
-    call->result = search_run_sampled_seed(
-        &call->state->space, call->seed, is_lab ? &observer : NULL, call->state->played, NULL);
+    call->result = search_run_seed(&call->state->space, call->seed, is_lab ? &observer : NULL,
+                                   call->state->played);
 }
 
 static search_result play_seed(task_state *state, uint64_t seed)
@@ -346,6 +345,7 @@ static void examine_seed(task_state *state, uint64_t seed)
     const repeated_run again = {.seed = seed, .repetition.digest = state->played->digest};
     state->result.caveats.has_confirmed = state->played->caveats.has_confirmed;
     state->result.caveats.has_directory_syncs = state->played->caveats.has_directory_syncs;
+    state->result.caveats.had_storage_error = state->played->caveats.had_storage_error;
     state->result.caveats.has_vote = state->played->caveats.has_vote;
     state->result.caveats.has_acknowledgment = state->played->caveats.has_acknowledgment;
     state->result.caveats.broken = state->played->caveats.broken;

@@ -137,13 +137,19 @@ uint64_t cause_record_read_guilty_rule(const char *text)
     return name ? cause_record_parse_rules(name) : 0;
 }
 
-uint64_t cause_record_read_rules(const char *text)
+uint64_t cause_record_read_named_rules(const char *text)
 {
     const char *guilty = next_comment(text, guilty_opening);
-    uint64_t rules = guilty ? cause_record_parse_rules(guilty) : search_thesis_rules();
+    uint64_t rules = guilty ? cause_record_parse_rules(guilty) : 0;
     while ((text = next_comment(text, rules_opening)))
         rules |= cause_record_parse_rules(text);
     return rules;
+}
+
+uint64_t cause_record_read_rules(const char *text)
+{
+    return cause_record_read_named_rules(text) |
+           (next_comment(text, guilty_opening) ? 0 : search_thesis_rules());
 }
 
 void cause_record_write_grade(search_grade grade, sim_text *out)

@@ -196,8 +196,8 @@ bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, 
 {
     enum { ALL_EXAMINED_SEEDS = 500 };
     const known_cause *known = known_find(list, failure);
-    const bool is_due =
-        failure->result == VERDICT_VIOLATION || seed - first_seed < ALL_EXAMINED_SEEDS;
+    const bool is_due = (failure->result == VERDICT_VIOLATION && !failure->is_unsafe_step) ||
+                        seed - first_seed < ALL_EXAMINED_SEEDS;
     if (!is_due || (known && may_lack_rules(known, failure)))
         return is_in_sample(seed, events);
     return true;
@@ -293,6 +293,7 @@ static void note_limits(known_list *list, size_t first, const char *source)
     for (size_t i = first; i < list->causes_n; i++) {
         known_cause *known = &list->causes[i];
         known->rules |= cause_record_read_rules(source);
+        known->named_rules = cause_record_read_named_rules(source);
         if (accepted && (!known->grade || accepted < known->grade))
             known->grade = accepted;
     }
@@ -505,7 +506,8 @@ static bool has_cause_of(const known_list *list, const known_cause *known,
     if ((known->needs_fault && !follows_fault(failure)) ||
         (known->needs_error && !failure->had_storage_error))
         return false;
-    if (cause_record_is_split(&known->record, failure))
+    if (cause_record_is_split(&known->record, failure) ||
+        (known->named_rules && known->named_rules & search_step_rule_of(failure->cause)))
         return true;
     if (!search_functions_agree(&known->record.site, &failure->site))
         return false;

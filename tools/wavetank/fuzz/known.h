@@ -25,7 +25,8 @@
  * rules.  A new bug can make that run graver too, so a grade that the file records is the
  * limit.  The further rules that a file lists count as its own, so the findings of a search
  * make the same search pass.  A file that names no guilty rule also hides all rules that are
- * not in Figure 2.
+ * not in Figure 2.  A run that has only an unsafe step is hidden by a file that names its rule,
+ * whatever the cause of that file: it is the same bug, before its harm.
  *
  * A record that names only a symptom, or that shares its file with others, can hide other bugs
  * too.  It counts all the same, with a warning.
@@ -49,6 +50,7 @@ typedef struct known_cause {
     search_grade grade; /* the milder of its run's and its recorded one; GRADE_NONE: no limit */
     uint64_t rules;     /* those that its run breaks, and those of cause_record_read_rules() */
     bool has_guilty_step; /* its run has one */
+    uint64_t named_rules; /* of cause_record_read_named_rules() */
     mixed_kind kind;      /* in a mixed search: what its file's failure needs */
 } known_cause;
 
@@ -112,8 +114,8 @@ const known_cause *known_find(const known_list *list, const search_verdict *fail
 const known_cause *known_find_of_kind(const known_list *list, const search_verdict *failure,
                                       mixed_kind kind);
 known_excess known_excess_of(const known_list *list, const search_verdict *failure);
-/* Whether a failing run is played again to find the rules that it breaks.  Every violation is,
- * and every missed goal in the first seeds of a range, unless its file may be an older one. Of
+/* Whether a failing run is played again to find the rules that it breaks.  Every harm is, and
+ * every missed goal or unsafe step in the first seeds of a range, unless its file may be an older one. Of
  * the others a sample is, which depends on the seed and the length of its run, so jobs and
  * shards do not affect it.  A failure that is not known is taken if any list would take it, as
  * in a later search. */

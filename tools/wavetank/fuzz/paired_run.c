@@ -63,9 +63,7 @@ void paired_run_judge_seed(build_side side, search_space space, uint64_t seed, j
     out->fails = false;
     sim_text_clear(&out->text);
     builds_use(side);
-    out->ignores_steps = false;
-    out->verdict =
-        (search_verdict){.result = search_run_sampled_seed(&space, seed, NULL, &run, NULL)};
+    out->verdict = (search_verdict){.result = search_run_seed(&space, seed, NULL, &run)};
     if (paired_run_is_suspect(&run, out->verdict.result)) {
         search_run_write(&space, &run, &out->text);
         judge_failed_run(side, /*isolate=*/false, out->verdict.result, &run, out);
@@ -99,8 +97,6 @@ static void judge_on(build_side side, const search_space *space, const search_ru
     judged_run *own = &pair->on[side];
     search_run_write_limited(space, run, &own->text);
     own->grades = true;
-    /* The steps of both builds are judged, or else those of neither. */
-    own->ignores_steps = run->drill.purpose || !search_is_sampled(space, run->seed);
     if (side == BUILD_NEW && paired_run_is_suspect(run, pair->seen))
         judge_failed_run(side, pair->isolate, pair->seen, run, own);
     else

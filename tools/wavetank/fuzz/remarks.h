@@ -2,7 +2,7 @@
  *
  * A refusal of a vote that was due costs an election, but no data.  Such a breach is a remark,
  * and no finding: it changes no exit code.  A run of the sample
- * (scenarios/search/sampled_seed.h) that has one is played again, as a scenario.  Each rule
+ * (scenarios/search/random_watch.h) that has one is played again, as a scenario.  Each rule
  * keeps the example of its lowest seed, so jobs and shards do not affect the result.
  *
  * The list owns its texts until remarks_free(). */

@@ -38,9 +38,9 @@ static search_result play_seed(const campaign *c, worker_slot *slot,
 {
     search_space space = c->space;
     space.witness = witness;
+    space.finds_remarks = !builds_are_compared();
     slot->seen = VERDICT_CRASH; /* the next worker reads this if the run kills this one */
-    slot->seen =
-        search_run_sampled_seed(&space, slot->seed, observer, &slot->run, &slot->steps);
+    slot->seen = search_run_seed(&space, slot->seed, observer, &slot->run);
     return slot->seen;
 }
 
@@ -71,10 +71,8 @@ static void report_remark(const remark_example *example, const char *text)
 /* Returns false if the engine has failed in this second play of a run that it had passed. */
 static bool review_passed_run(const campaign *c, worker_slot *slot)
 {
-    if (builds_are_compared())
-        return true;
-    if (slot->steps != STEPS_BREAK_RULES) {
-        slot->totals.reviewed += slot->steps == STEPS_KEEP_RULES;
+    if (slot->run.remarks != REMARKS_SOME) {
+        slot->totals.reviewed += slot->run.remarks == REMARKS_NONE;
         return true;
     }
     sim_text text = {0};

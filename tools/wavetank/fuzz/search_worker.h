@@ -4,7 +4,6 @@
  * one task at a time, and the worker answers with any number of results and then DONE. */
 #ifndef TOOLS_FUZZ_SEARCH_WORKER_H
 #define TOOLS_FUZZ_SEARCH_WORKER_H
-#include "scenarios/search/sampled_seed.h"
 #include "tools/wavetank/fuzz/campaign.h"
 #include "tools/wavetank/fuzz/failed_seed.h"
 #include "tools/wavetank/fuzz/process_judges.h"
@@ -86,7 +85,6 @@ typedef struct worker_slot {
     campaign_totals before; /* the totals without it */
     bool has_differed;      /* the current run */
     search_result seen;     /* its result; VERDICT_CRASH while it is generated */
-    search_steps steps;     /* of that run */
     bool is_reported;       /* a loss belongs to a further play, so no seed is repeated */
     uint32_t crashes;       /* runs of the current worker in which an engine has crashed */
     second_look look;

@@ -152,8 +152,7 @@ static void judge_plain_run(const campaign *c, worker_slot *slot, paired_run *ou
     const search_run compared = slot->run; /* the slot must have the run that may kill us */
     const search_result seen = slot->seen;
     slot->seen = VERDICT_CRASH;
-    out->seen = slot->seen =
-        search_run_sampled_seed(&plain, slot->seed, NULL, &slot->run, NULL);
+    out->seen = slot->seen = search_run_seed(&plain, slot->seed, NULL, &slot->run);
     if (search_is_finding(out->seen))
         paired_run_judge(&plain, &slot->run, out);
     slot->seen = seen;

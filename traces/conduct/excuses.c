@@ -1,0 +1,65 @@
+/* excuses.c - which steps a fault outside Raft's model can have caused.
+ *
+ * Such a fault is a loss of durable data or a forged message.  It "misleads" its node, and every
+ * message of a misled node misleads the receiver.  A misled node may hold an entry that Raft
+ * rules out, so no rule about logs, commits or members can accuse it.
+ *
+ * The rules of terms and votes compare a node's step only with its own state and its input.  A
+ * correct node keeps them whatever it has been told, so the fault excuses only the step in which
+ * it strikes.  For example, if n1 was wiped and n2 has heard of it since, n2 must still refuse a
+ * candidate whose log is behind its own. */
+#include "traces/conduct/review.h"
+
+static bool replaces_data(const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_RESTART)
+        return e->as->lifecycle.how_id == SIM_HOW_WIPED || e->as->lifecycle.backup ||
+               e->as->lifecycle.forced;
+    const sim_disk_op op = trace_disk_op(e);
+    return (op == SIM_DISK_OP_TORN || op == SIM_DISK_OP_DAMAGED) && !e->as->disk.write;
+}
+
+/* A forged heartbeat stands for a late one. */
+static bool is_forgery(const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    return send->as->message.forged &&
+           (m->rpc != TRACE_RPC_APPEND || m->reply || trace_fields_of(m).entries_n);
+}
+
+void excuses_follow(review *r, const trace_event *e)
+{
+    server *s = &r->servers[e->node_id];
+    if (e->kind == SIM_EVENT_SEND) {
+        r->messages[e->seq].misleads = e->as->message.forged ? is_forgery(e) : s->is_misled;
+    } else if (e->kind == SIM_EVENT_DELIVER) {
+        s->is_misled |= r->messages[trace_send_of(r->t, e)->seq].misleads;
+    } else if (replaces_data(e)) {
+        s->is_misled = s->has_lost_data = true;
+        s->sent_term_max = s->bound_term = 0;
+        s->dropped_vote = NULL;
+    }
+}
+
+static bool needs_only_own_state(conduct_rule rule)
+{
+    return rule == FIGURE_2_term_never_falls || rule == FIGURE_2_term_is_saved ||
+           rule == FIGURE_2_vote_is_kept || rule == FIGURE_2_stale_candidate_is_refused ||
+           rule == FIGURE_2_second_candidate_is_refused ||
+           rule == FIGURE_2_outdated_log_is_refused || rule == FIGURE_2_vote_is_saved ||
+           rule == FIGURE_2_stale_leader_is_refused || rule == FIGURE_2_mismatch_is_refused ||
+           rule == FIGURE_2_candidate_votes_for_itself ||
+           rule == FIGURE_2_candidate_names_its_log || rule == FIGURE_2_leader_needs_quorum;
+}
+
+bool excuses_cover(const review *r, const server *s, conduct_rule rule)
+{
+    if (!s->is_misled)
+        return false;
+    const trace_event *input = s->reaction.input;
+    if (!needs_only_own_state(rule) || !input)
+        return true;
+    if (input->kind == SIM_EVENT_DELIVER)
+        return is_forgery(trace_send_of(r->t, input));
+    return input->kind == SIM_EVENT_RESTART && s->has_lost_data;
+}
