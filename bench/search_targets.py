@@ -3,6 +3,7 @@
 
     bench/search_targets.py bugs [NAME...]   runs to find each planted bug, length after shrinking
     bench/search_targets.py known [LIBRARY...]  whether it finds the known bugs of real libraries
+    bench/search_targets.py neighbors [NAME...]  the same for tests/engines/designs.py
     bench/search_targets.py clean [RUNS]     no finding and flat memory on the correct core
     bench/search_targets.py documented [LIBRARY...]  no cause that is not documented
     bench/search_targets.py files [RUNS]     libraries in C and in Python with their own files
@@ -37,6 +38,9 @@ import failing_seeds
 from figure_record import record
 
 ROOT = Path(__file__).resolve().parents[1]
+sys.path.append(str(ROOT))
+from tests.engines import designs  # noqa: E402
+
 PROGRAM = os.environ.get("WAVETANK", "build-release/wavetank")
 ENGINES = os.environ.get("ENGINES", "build/engines")
 FIRST_SEED = int(os.environ.get("FIRST_SEED", "1"))
@@ -113,7 +117,7 @@ DOCUMENTED_RUNS = {
 }  # fmt: skip
 STORE_BUGS = "no_sync", "late_sync", "early_rename", "off_by_one", "torn_kept", "vote_forgotten"
 KNOWN_BATCH_RUNS, KNOWN_MISSES = 2500, 2
-PLANTED_RUNS, PLANTED_QUICK_RUNS = 750_000, 60_000
+PLANTED_RUNS, PLANTED_QUICK_RUNS, NEIGHBOR_RUNS = 750_000, 60_000, 8_000
 
 
 @dataclass
@@ -253,6 +257,18 @@ def known(folder: str, *libraries: str) -> list[bool]:
     return [target(missed <= KNOWN_MISSES, f"{total - missed} of {total} known bugs found")]
 
 
+def neighbors(folder: str, *names: str) -> list[bool]:
+    """These bugs lie next to a tactic.  The search is tuned on them."""
+    found = 0
+    for name in names or designs.BUGS:
+        engine = designs.write(designs.BUGS[name], PROGRAM, Path(folder, name).resolve())
+        search = fuzz(f"{folder}/{name}/found", *engine, "--seeds", seeds(NEIGHBOR_RUNS))
+        print(f"{name:28}{search.summary['outcomes']['failed']:6} runs fail", flush=True)
+        found += bool(search.findings)
+    total = len(names or designs.BUGS)
+    return [target(found >= total * 3 / 4, f"{found} of {total} found in {NEIGHBOR_RUNS:,} runs")]
+
+
 def has_no_remark(search: Search) -> bool:
     """On a correct engine, each one is false."""
     remarked = [remark["file"] for remark in search.summary["broken_rules"]]
@@ -357,7 +373,7 @@ def speed(folder: str) -> list[bool]:
 def main() -> int:
     """Runs the part that the command line names."""
     parts: list[Callable[..., list[bool]]] = [bugs, known, clean, documented, files]
-    parts += [breaches, speed]
+    parts += [neighbors, breaches, speed]
     for part in parts:
         if sys.argv[1:2] == [part.__name__]:
             with tempfile.TemporaryDirectory(prefix="wavetank-") as folder:

@@ -46,6 +46,7 @@ run_caveats run_caveats_of(const sim *cluster)
                            .has_doubted = sim_library_only_doubts(cluster),
                            .has_excused_step = sim_has_excused_step(cluster),
                            .had_storage_error = sim_had_storage_error(cluster),
+                           .exercised = sim_exercised(cluster),
                            .writes_given_up = sim_writes_given_up(cluster),
                            .uncompared_index = sim_uncompared_index(cluster),
                            .missed_error = sim_missed_error_line(cluster),
@@ -134,6 +135,7 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     all->caveats.has_doubted |= part->caveats.has_doubted;
     all->caveats.has_excused_step |= part->caveats.has_excused_step;
     all->caveats.had_storage_error |= part->caveats.had_storage_error;
+    all->caveats.exercised |= part->caveats.exercised;
     if (part->caveats.writes_given_up > all->caveats.writes_given_up)
         all->caveats.writes_given_up = part->caveats.writes_given_up;
     if (part->lossy_runs && (!all->lossy_runs || part->lossy_seed < all->lossy_seed))

@@ -49,6 +49,7 @@ typedef struct run_caveats {
     bool has_doubted;          /* it has answered "unknown" where it knew the outcome */
     bool has_excused_step;     /* see sim_has_excused_step() */
     bool had_storage_error;    /* some node's library has got one */
+    uint32_t exercised;        /* see sim_exercised() */
     uint64_t writes_given_up;  /* by `accepting loss`; of several runs, the most */
     uint64_t uncompared_index; /* see sim_uncompared_index(); of several runs, the most */
     char unrestored[48];       /* the name of sim_library_lacks_snapshot(), or "" */

@@ -1,8 +1,8 @@
 /* step_watch.c - see step_watch.h.
  *
- * When the window is full, all its events but the last quarter are judged, and the first half is
- * thinned (traces/conduct/bare_trace.h).  So each step is judged with at least a quarter of a
- * window of events on either side. */
+ * When the window is full, all its events but the last quarter are judged, and the first half
+ * is thinned (traces/conduct/bare_trace.h).  So each step is judged with at least a quarter of
+ * a window of events on either side. */
 #include "scenarios/run/step_watch.h"
 #include "scenarios/run/run.h"
 #include "sim/base/memory.h"
@@ -35,9 +35,9 @@ struct step_watch {
     uint64_t full_at;   /* the number of events at which the window is full */
     uint64_t forgotten; /* events that a rewind has left in the trace's memory */
     trace_stretch stretch;
-    step_findings earlier; /* in the windows before this one */
-    bool has_ended;        /* the last check was made */
-    sim_text boot_reports; /* they come before the first event, to which they belong */
+    step_findings earlier;       /* in the windows before this one */
+    bool has_ended;              /* the last check was made */
+    sim_text boot_reports;       /* they come before the first event, to which they belong */
     sim_library_observer others; /* the one that the caller has given */
     sim_observer observers[SIM_OBSERVERS_MAX];
 };
@@ -62,8 +62,8 @@ static void add_findings(const trace *t, const trace_breaches *found, step_findi
     (void)snprintf(out->deed, sizeof out->deed, "%s", first->deed);
 }
 
-/* Adds the findings of a stretch.  An engine that turns out to put inputs aside may have done so
- * in the earlier windows too, and then their steps were misread. */
+/* Adds the findings of a stretch.  An engine that turns out to put inputs aside may have done
+ * so in the earlier windows too, and then their steps were misread. */
 static void judge_stretch(step_watch *watch, trace_stretch *stretch, step_findings *out)
 {
     const bool was_deferring = stretch->habits.defers_inputs;
@@ -97,7 +97,8 @@ static void take_event(void *self, const sim_event *e)
         move_window(watch);
     bare_trace_add(watch->events, watch->engine, e);
     if (e->seq == 1 && watch->boot_reports.len)
-        bare_trace_add_reports(watch->events, 1, watch->boot_reports.at, watch->boot_reports.len);
+        bare_trace_add_reports(watch->events, 1, watch->boot_reports.at,
+                               watch->boot_reports.len);
 }
 
 /* The reports show what a library has applied, and that one of its handlers waits. */
@@ -186,10 +187,9 @@ step_watch *step_watch_new(const sim_engine *engine, const trace_header *header,
     over->observers = watch->observers;
     if (engine->reports) {
         const sim_library_observer others = watch->others = over->library_observer;
-        over->library_observer =
-            (sim_library_observer){take_text, watch,
-                                   .omits_output = !others.text || others.omits_output,
-                                   .only_waits = !others.text && !options.finds_remarks};
+        over->library_observer = (sim_library_observer){
+            take_text, watch, .omits_output = !others.text || others.omits_output,
+            .only_waits = !others.text && !options.finds_remarks};
     }
     over->last_check = (scenario_last_check){make_last_check, watch};
     return watch;

@@ -8,8 +8,8 @@
  *     step_watch_free(watch);
  *
  * The watch takes the events as they happen, and traces/conduct judges them a window at a time,
- * because a rule may need to see what follows a step.  The first unsafe step is raised only at the
- * end, so a harm that follows from it is still the run's violation. */
+ * because a rule may need to see what follows a step.  The first unsafe step is raised only at
+ * the end, so a harm that follows from it is still the run's violation. */
 #ifndef SCENARIOS_RUN_STEP_WATCH_H
 #define SCENARIOS_RUN_STEP_WATCH_H
 #include "scenarios/lang/scenario.h"
@@ -22,7 +22,8 @@ typedef struct step_watch_options {
     uint64_t window;    /* in events; 0: the usual one; UINT64_MAX: the whole run */
 } step_watch_options;
 
-/* False for the built-in Raft without a planted bug, which its own tests judge by these rules. */
+/* False for the built-in Raft without a planted bug, which its own tests judge by these rules.
+ */
 bool step_watch_is_needed(const sim_engine *engine, bool has_bugs);
 /* Adds a watch to `over`, which is then good for one run.  NULL if none is needed. */
 step_watch *step_watch_begin(const scenario *s, scenario_overrides *over);
@@ -35,8 +36,8 @@ void step_watch_free(step_watch *watch); /* NULL is fine */
 
 /* Whether the run would fail if it ended here. */
 bool step_watch_has_unsafe_step(step_watch *watch);
-/* Forgets the events behind this seq, for a cluster that has gone back to it.  The window must be
- * the whole run. */
+/* Forgets the events behind this seq, for a cluster that has gone back to it.  The window must
+ * be the whole run. */
 void step_watch_rewind(step_watch *watch, uint64_t seq);
 
 typedef enum step_remarks { REMARKS_NOT_JUDGED, REMARKS_NONE, REMARKS_SOME } step_remarks;

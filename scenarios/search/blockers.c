@@ -329,6 +329,16 @@ static bool holds_entry(const search_traffic *traffic, const sim *t, sim_id memb
     return sim_view_of(t, member)->last.index >= index && !differs;
 }
 
+/* A client that never gets its answer retries, so the newest entry may just be on its way. */
+static bool may_commit_retries(const sim *t, sim_id leader)
+{
+    const sim_view *view = sim_view_of(t, leader);
+    sim_entry committed;
+    return sim_engine_of(t)->can & SIM_CAN_ANSWERS && !sim_library_has_confirmed(t) &&
+           sim_entry_of(t, leader, view->commit, &committed) && committed.term == view->term &&
+           committed.kind != SIM_ENTRY_NOOP;
+}
+
 /* Follows an entry on its way: it is replicated, committed, known to be, and applied.  For a
  * write, only the leader must get to the end.  NULL: no blocker was found. */
 static const search_blocker_info *leader_blocker(const search_traffic *traffic, const sim *t,
@@ -357,7 +367,9 @@ static const search_blocker_info *leader_blocker(const search_traffic *traffic, 
     }
     const sim_set lacking = members & ~holders;
     if (awaits_commit && is_quorum(t, view, holders))
-        return commit_blocker(traffic, t, leader, holders, since);
+        return may_commit_retries(t, leader)
+                   ? NULL
+                   : commit_blocker(traffic, t, leader, holders, since);
     if ((awaits_commit || all_must_apply) && lacking)
         return replication_blocker(&traffic->nodes[sim_next(lacking, 0)], since);
     if (all_must_apply && uninformed)

@@ -80,10 +80,11 @@ bool search_timing_is_equal(const sim *t)
  * the sum of the highest normal latency of any link, `disk_latency` and `persisted_latency`.
  * If one step has made several syncs without waiting, the disk counts once for each.
  *
- * With the library's own timers (own_timers.h), only two goals are fair, and a hop must take at
- * most 3 ms for each time that the disk counts.  The present nodes follow a leader.  A leader
- * stays in office if all nodes are present, follow it and have its log, and if no fault has
- * come since its election. */
+ * With the library's own timers (own_timers.h), only three goals are fair, and a hop must take
+ * at most 3 ms for each time that the disk counts.  The present nodes follow a leader.  A
+ * leader stays in office if all nodes are present, follow it and have its log, and if no fault
+ * has come since its election.  A write succeeds under cuts.  With pre-vote, the election
+ * timeouts may differ. */
 
 /* Margins beyond one heartbeat interval, in hops.  They are chosen, and no exact bounds. */
 enum {
@@ -104,6 +105,13 @@ static bool options_allow_progress(const sim *t, const sim_options *options)
     const bool log_can_fill = options->log_max != 0; /* and then it refuses writes */
     return timeout.high <= SEARCH_SECOND && avoids_split_votes && heartbeat_is_in_time &&
            !log_can_fill;
+}
+
+/* The session of a probe's write must not expire. */
+static bool keeps_sessions(const sim_options *options)
+{
+    enum { AMPLE_SESSIONS = 100 }; /* far more than a random run has clients */
+    return options->sessions_max >= AMPLE_SESSIONS && !options->session_ttl;
 }
 
 /* A member follows the leader, and has its voters.  Any other node knows that it is no voter.
@@ -391,10 +399,15 @@ static bool healed_probe_is_fair(const sim *t, const search_move *probe, sim_set
 static bool is_fair_with_own_timers(const sim *t, const search_move *probe)
 {
     const search_majority majority = search_majority_of(t);
-    if (!majority.present || majority.has_cuts || has_blocked_link(t) ||
+    if (!majority.present || has_blocked_link(t) ||
         search_hop_time(t, search_common_options(t)) >
             (sim_us)sim_syncs_in_a_row(t) * SEARCH_OWN_TIMERS_HOP_US)
         return false;
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(t); id++)
+        if (!options_allow_progress(t, sim_node_options_of(t, id)))
+            return false;
+    if (majority.has_cuts)
+        return probe->verb == MOVE_PROBE_WRITE && keeps_sessions(search_common_options(t));
     if (probe->verb == MOVE_PROBE_FOLLOW)
         return are_all_present(probe->nodes, majority.present);
     if (probe->verb != MOVE_PROBE_STAY || majority.present != sim_first_nodes(sim_nodes(t)))
@@ -434,9 +447,8 @@ static bool probe_is_fair(const sim *t, const search_move *probe)
     const search_majority majority = search_majority_of(t);
     if (!majority.present || has_blocked_link(t))
         return false;
-    enum { AMPLE_SESSIONS = 100 };       /* far more than a random run has clients */
-    if (probe->verb == MOVE_PROBE_WRITE) /* its session must not expire */
-        return options->sessions_max >= AMPLE_SESSIONS && !options->session_ttl;
+    if (probe->verb == MOVE_PROBE_WRITE)
+        return keeps_sessions(options);
     if (probe->verb == MOVE_PROBE_STAY)
         return must_stay(t, probe->node, majority.present);
     if (probe->verb == MOVE_PROBE_REJOIN)

@@ -73,15 +73,40 @@ static void demand_successor(search_generator *g, sim_us timeout)
     demand_leader(g);
 }
 
+/* The leader's links fail in one direction.  It may have the shortest timeout, so that it asks
+ * for pre-votes more often than the others time out. */
+static void demand_write_under_cuts(search_generator *g)
+{
+    const sim *t = g->player.cluster;
+    const sim_id hasty = search_newest_leader(t);
+    const sim_us usual = sim_options_of(t)->election_timeout.high;
+    const sim_range longer = {usual + (usual / 3), 2 * (usual + (usual / 3))};
+    if (!hasty || !search_tolerates_cuts(t))
+        return;
+    for (sim_id id = search_one_in(g, 4) ? 0 : g->nodes; id; id--)
+        if (id != hasty)
+            search_add(g,
+                       (search_move){.verb = MOVE_SET_TIMEOUT, .node = id, .timeout = longer});
+    demand_leader(g);
+    const sim_id leader = search_newest_leader(t);
+    const bool is_deaf = !search_one_in(g, 3);
+    for (sim_id id = 1; leader && id <= g->nodes; id++)
+        if (id != leader)
+            step(g, MOVE_CUT, is_deaf ? id : leader, is_deaf ? leader : id);
+    step(g, MOVE_PROBE_WRITE, 0, 0);
+}
+
 void search_generate_with_own_timers(search_generator *g)
 {
     static const search_verb verbs[] = {
-        MOVE_ADVANCE, MOVE_PROPOSE, MOVE_ISOLATE,      MOVE_HEAL,
-        MOVE_CRASH,   MOVE_RESTART, MOVE_PROBE_FOLLOW, MOVE_PROBE_STAY,
+        MOVE_ADVANCE,     MOVE_PROPOSE,      MOVE_ISOLATE,    MOVE_CUT,
+        MOVE_HEAL,        MOVE_CRASH,        MOVE_RESTART,    MOVE_SET_TIMEOUT,
+        MOVE_PROBE_WRITE, MOVE_PROBE_FOLLOW, MOVE_PROBE_STAY,
     };
     assert(search_has_own_timers(g->player.cluster) && !g->noise);
     for (size_t i = 0; i < COUNT(verbs); i++)
-        g->allowed[verbs[i]] = true;
+        g->allowed[verbs[i]] =
+            !sim_engine_cannot(sim_engine_of(g->player.cluster), search_verbs[verbs[i]].need);
     const sim_us first = demand_leader(g);
     if (!g->run->start_bytes) /* a starting scenario may have had faults */
         demand_stability(g, first);
@@ -93,4 +118,6 @@ void search_generate_with_own_timers(search_generator *g)
         const sim_us second = demand_leader(g);
         demand_stability(g, second > first ? second : first);
     }
+    if (!g->over)
+        demand_write_under_cuts(g);
 }

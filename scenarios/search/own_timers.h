@@ -6,9 +6,9 @@
  * runs all of its library's as wake-ups.
  *
  * The search then knows neither the deadlines nor the durations, which may be fixed in the
- * library. So these runs have a plot of their own, with only two goals: the present nodes
- * follow a leader within a minute, and a leader that was elected after the last fault stays in
- * office. */
+ * library. So these runs have a plot of their own, with only three goals: the present nodes
+ * follow a leader within a minute, a leader that was elected after the last fault stays in
+ * office, and a write succeeds although links are cut in one direction. */
 #ifndef SCENARIOS_SEARCH_OWN_TIMERS_H
 #define SCENARIOS_SEARCH_OWN_TIMERS_H
 #include "scenarios/search/generate/generator.h"

@@ -24,13 +24,21 @@ static bool is_remarked(uint64_t seed, bool is_core)
     return seed <= REMARKED_FIRST || sim_hash_final(seed ^ REMARKED_SALT) % one_in == 0;
 }
 
+static bool is_routine(search_verb verb)
+{
+    static sim_verb named[MOVE_COUNT]; /* looking it up costs as much as a small move */
+    if (!named[verb])
+        named[verb] = sim_verb_named(search_verbs[verb].text);
+    return bare_trace_is_routine_verb(named[verb]);
+}
+
 /* As in a trace of an early release, a command has only its text, from which the model reads
  * the rest.  The options of a restart are the exception. */
 static void emit_command(void *self, sim *t, const search_move *move)
 {
     search_random_watch *watch = self;
     sim_event_data as = {.command.head.text = search_verbs[move->verb].text};
-    if (!bare_trace_is_routine_verb(sim_verb_named(as.command.head.text))) {
+    if (!is_routine(move->verb)) {
         sim_text_clear(&watch->line);
         search_move_write(move, watch->config, &watch->line);
         watch->line.at[strcspn(watch->line.at, "\n")] = '\0';
@@ -58,17 +66,17 @@ static void make_header(const scenario *opening, sim_config config, sim_arena *a
     out->source_n = 1;
 }
 
-void search_random_watch_begin(search_random_watch *watch, const search_space *space, uint64_t seed,
-                               const scenario *opening, sim_config *config)
+void search_random_watch_begin(search_random_watch *watch, const search_space *space,
+                               uint64_t seed, const scenario *opening, sim_config *config)
 {
     *watch = (search_random_watch){
         .can_fail = step_watch_is_needed(config->engine, space->bugs && *space->bugs),
         .over = {.observers = config->observers, .observers_n = config->observers_n},
         .narrator = {.emit_command = emit_command, .self = watch},
         .config = config};
-    step_watch_options options = {
-        .finds_remarks = space->finds_remarks && is_remarked(seed, !watch->can_fail),
-        .window = space->window};
+    step_watch_options options = {.finds_remarks = space->finds_remarks &&
+                                                   is_remarked(seed, !watch->can_fail),
+                                  .window = space->window};
     if (!watch->can_fail && !options.finds_remarks)
         return;
     if (!watch->can_fail && seed > REMARKED_FIRST)

@@ -6,8 +6,8 @@
  *     search_random_watch_end(&watch, cluster);
  *     search_random_watch_free(&watch);
  *
- * It finds the same unsafe steps as a run of the scenario's text, so that text need not be played.
- * For that, each move gets the `command` event that the rules read. */
+ * It finds the same unsafe steps as a run of the scenario's text, so that text need not be
+ * played. For that, each move gets the `command` event that the rules read. */
 #ifndef SCENARIOS_SEARCH_RANDOM_WATCH_H
 #define SCENARIOS_SEARCH_RANDOM_WATCH_H
 #include "scenarios/run/step_watch.h"
@@ -24,8 +24,8 @@ typedef struct search_random_watch {
 
 /* Adds its observers to the configuration of a new cluster, which must outlive the run.
  * `opening` is the starting scenario or the drill, or NULL. */
-void search_random_watch_begin(search_random_watch *watch, const search_space *space, uint64_t seed,
-                               const scenario *opening, sim_config *config);
+void search_random_watch_begin(search_random_watch *watch, const search_space *space,
+                               uint64_t seed, const scenario *opening, sim_config *config);
 /* For a run that has passed so far.  An unsafe step becomes the cluster's violation. */
 step_remarks search_random_watch_end(search_random_watch *watch, sim *cluster);
 /* Call this when the cluster has been freed. */

@@ -23,6 +23,8 @@ static bool skip_renamed(const char **former, const char **current)
 {
     static const char *const renamed[][2] = {{"server", "node"}, {"Server", "Node"}};
     for (size_t i = 0; i < sizeof renamed / sizeof *renamed; i++) {
+        if (**former != *renamed[i][0])
+            continue;
         const size_t former_len = word_length(*former, renamed[i][0]);
         const size_t current_len = word_length(*current, renamed[i][1]);
         if (former_len && current_len) {

@@ -32,6 +32,11 @@ void sim_add_broken_waivers(sim *t, uint64_t waivers)
     t->going_on.broken_waivers |= waivers;
 }
 
+uint32_t sim_exercised(const sim *t)
+{
+    return t->exercised;
+}
+
 void sim_note_excused_step(sim *t)
 {
     t->going_on.has_excused_step = true;

@@ -1,8 +1,8 @@
 /* engine_failures.c - ends the run when an engine reports SIM_DO_FAILED.
  *
  * That is a failure of the engine, unless the checker finds a violation in it: the library has
- * loaded another log than it had before its crash, or has stopped over entries that a recovery
- * has taken away. */
+ * loaded another log than it had before its crash, has sent a request that does not match its
+ * log, or has stopped over entries that a recovery has taken away. */
 #include "sim/checker/library.h"
 #include "sim/node/node.h"
 
@@ -31,6 +31,10 @@ void sim_node_failed(sim *t, const sim_node *n, const sim_action *failed, uint64
                              n->files ? n->files->wrong_index : 0,
                              sim_keep_engine_text(t, failed->text))) {
         sim_violated(t, n->id, cause);
+    } else if (!t->is_unjudged && failed->n == SIM_FAILED_REQUEST) {
+        sim_check_accuse_step(t->check, RULE_request_shows_the_log, n->id, cause, failed->text);
+        if (sim_check_violation(t->check))
+            sim_violated(t, n->id, cause);
     } else if (!t->is_unjudged && is_deliberate_stop(t, failed) &&
                !sim_check_library_stops(t->check, cause, n->id)) {
         sim_violated(t, n->id, cause);

@@ -2,6 +2,7 @@
  *
  * A snapshot's bytes: how long the application's state is, that state, then the sessions. */
 #include "sim/checker/library.h"
+#include "sim/going_on.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -129,6 +130,7 @@ void sim_snapshot_compact(sim *t, sim_node *n, const sim_action *a, uint64_t cau
     sim_snapshot_data_drop(n->snapshot_data);
     n->snapshot_data = n->taking;
     n->taking = NULL;
+    t->exercised |= SIM_EXERCISED_COMPACTION;
     write_snapshot(t, n, sim_snapshot_data_hold(n->snapshot_data), a, false, cause);
     sim_event event;
     begin_event(&event, n, SIM_SNAPSHOT_OP_TAKEN, a->point, n->snapshot_data->n, cause);

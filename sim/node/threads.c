@@ -8,6 +8,7 @@
  * that a stop becomes an event, a place that was never reached gets a warning, and the shrinker
  * learns at which real place a pick has stopped.  The events alone would not do for the last
  * of these, because a violation can end the run within the call in which a thread stops. */
+#include "sim/going_on.h"
 #include "sim/node/node.h"
 
 #include <assert.h>
@@ -136,6 +137,7 @@ static void emit_report(sim *t, const sim_node *n, const sim_action *a, uint64_t
     const bool stops = a->kind == SIM_DO_PREEMPTED;
     sim_preemption *p = find_request(t, n, stops ? a->stop->request : n->threads.requests);
     assert(p && p->state == (stops ? SIM_PREEMPTION_STOPPED : SIM_PREEMPTION_NO_PLACE));
+    t->exercised |= stops ? SIM_EXERCISED_PREEMPTION : 0U;
     if (stops)
         p->stopped = emit_thread(t, SIM_EVENT_PREEMPT, p, cause);
     else

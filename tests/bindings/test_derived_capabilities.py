@@ -99,13 +99,13 @@ def test_python_asks_about_the_syncs_of_c_code(t):
     run(t, PYTHON).expect(1, out="cannot see syncs in the C code of '_sqlite3'")
 
 
-def test_a_python_store_that_asks_gets_errors(t):
+def test_a_python_store_that_asks_must_declare_that(t):
     asks = '        if wavetank.write_fails("vote"):\n            return\n'
     imports = ("raft.py", "class Entry(", "import wavetank\nclass Entry(")
     template(t, "python", imports, ("raft.py", SAVES, asks + SAVES))
-    run(t, PYTHON, "cluster 3\ndisk n2 error write 9\nelect n1\n").expect(1, out="has not saved it")
-    edit(t, "mine/raft.py", "wavetank.write_fails", 'getattr(wavetank, "write_" + "fails")')
     run(t, PYTHON).expect(1, out='list "storage_errors" in `can`')
+    edit(t, "mine/main.py", "Adapter, reset=True", 'Adapter, can=("storage_errors",), reset=True')
+    run(t, PYTHON, "cluster 3\ndisk n2 error write 9\nelect n1\n").expect(1, out="has not saved it")
 
 
 def test_a_function_for_tickets_implies_answers(t):
@@ -116,8 +116,8 @@ def test_a_function_for_tickets_implies_answers(t):
     assert "answers" in capabilities(t, PYTHON)
 
 
-def test_goroutines_need_no_flags_for_the_disk_but_a_word_for_answers(t):
-    template(t, "goroutines", ("main.go", " BlockingWrites: true, StorageErrors: true,", ""))
+def test_goroutines_need_no_flag_for_blocking_writes_but_a_word_for_answers(t):
+    template(t, "goroutines", ("main.go", " BlockingWrites: true,", ""))
     waits = """if os.Getenv("WAITS") != "" {
         index := s.raft.Status().Commit + 1
         s.node.WaitUntil(func() bool { return s.raft.Status().Commit >= index })

@@ -7,6 +7,7 @@ purpose. `.ci/long legal-styles` searches the designs, and `.ci/long search-targ
 The arguments for each design are model-labelled.
 """
 
+# ruff: noqa: E501  (an edit quotes whole lines of a template)
 import shlex
 import subprocess
 import sys
@@ -50,7 +51,9 @@ COMPARES = "        if prev < self._base():  # committed"
 ANSWERS = "            self.send(sender, self._on_append_entries(sender, m))\n"
 ACCEPTS = "        self._commit_up_to(min(m.commit, match))\n"
 REFUSES = "            return AppendEntriesReply(self.term, False, min(prev - 1, self._last()))\n"
-ACKNOWLEDGES = '\tr.send(Message{Type: "AppendEntriesReply", To: m.From, Yes: true, Index: agree})\n'
+ACKNOWLEDGES = (
+    '\tr.send(Message{Type: "AppendEntriesReply", To: m.From, Yes: true, Index: agree})\n'
+)
 # At most two entries in a request, and more after each success. This alone is plain Raft.
 BATCHES = [
     python(

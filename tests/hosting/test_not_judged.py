@@ -30,8 +30,8 @@ def paragraph(text: str) -> str:
 def test_three_commands_name_the_same_parts(t: Case) -> None:
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     scenario = t.scenario("boot.scenario", "cluster 3\n")
-    fuzz = (*SEARCH, "1..1", "--engine", PYTHON)
-    conformance = ("conformance", "--seeds", "none", "--scenarios", scenario, PYTHON)
+    fuzz = (*SEARCH, "1..10", "--engine", PYTHON)
+    conformance = ("conformance", "--seeds", "1..10", "--scenarios", scenario, PYTHON)
     for command in (fuzz, conformance, ("check", "--engine", PYTHON)):
         said = paragraph(t.wavetank(*command).out)
         assert said.startswith("not judged: answers, timers, races, reads, "), said
@@ -47,16 +47,27 @@ def test_three_commands_name_the_same_parts(t: Case) -> None:
 def test_the_list_follows_the_declarations(t: Case) -> None:
     engine = built("tests/engines/styles/styled_program.so")
     lists = {
-        " ".join(summary(t, *SEARCH, "1..1", "--engine", engine, style=str(style))["not_judged"])
+        " ".join(summary(t, *SEARCH, "1..3", "--engine", engine, style=str(style))["not_judged"])
         for style in range(24)
     }
-    # One seed need not have an election with a vote, or an acknowledgment.
-    varying = " (storage_errors|votes|acknowledgments)"
+    # So few seeds need not exercise these.
+    varying = " (reads|snapshots|membership_changes|transfers|storage_errors|votes|acknowledgments)"
     assert {re.sub(varying, "", it) for it in lists} == {
         f"{answers}races{apply_path} storage"
         for answers in ("", "answers ")
         for apply_path in ("", " apply_path")
     }
+
+
+def test_a_part_stays_until_a_run_has_exercised_it(t: Case) -> None:
+    engine = built("tests/engines/styles/styled_plugin.so")
+
+    def left(text: str) -> set[str]:
+        only = "--seeds", "none", "--scenarios", t.scenario("x.scenario", text)
+        return set(summary(t, "conformance", *only, engine)["engines"][0]["not_judged"])
+
+    idle = "cluster 3\nelect n1\n"
+    assert left(idle) - left(f"{idle}snapshot n1\nsettle\n") == {"snapshots"}
 
 
 def test_the_built_in_core_leaves_nothing_out(t: Case) -> None:

@@ -157,7 +157,7 @@ def test_a_build_equals_itself_and_all_of_its_runs_are_judged(t):
     r = t.wavetank("fuzz", "-j2", *ENGINE, "--against", ENGINE[1], "--seeds", "1..6")
     r.expect(0, out="6 judged to the end")
     r = t.wavetank("fuzz", "-j1", *ENGINE, "--seeds", "1..1").expect(0)
-    assert not re.search("storage|unsynced", r.out.split("not judged: ")[1])
+    assert not re.search("storage(?! errors)|unsynced", r.out.split("not judged: ")[1])
 
 
 @pytest.mark.slow

@@ -37,17 +37,15 @@ def test_a_scenario_that_holds_writes_nothing(t):
 
 def test_a_rule_that_fails_a_plain_run_fails_the_search_too(t):
     needs_bugs(t)
-    for options in ((), ("--drops", "1", "--max-states", "5")):
+    for options in ((), ("--drops", "1")):
         search(t, UNSAVED_VOTE, *options).expect(1, out="campaigns without saving its own vote")
-    search(t, UNSAVED_VOTE, *WAIVERS).expect(
-        0, out=["holds in every order", "only the first order was judged by the rules that need"]
-    )
+    search(t, UNSAVED_VOTE, *WAIVERS).expect(0, out=["holds in every order", "the waived rules"])
 
 
-def test_an_expected_violation_that_only_a_trace_shows_is_refused(t):
+def test_an_unsafe_step_can_be_expected_in_every_order(t):
     needs_bugs(t)
     result = search(t, UNSAVED_VOTE + 'expect violation "Election Safety"\n')
-    result.expect(2, out="only a trace shows the expected violation")
+    result.expect(0, out="holds in every order")
     t.wavetank("run", "x.scenario").expect(0)
 
 
@@ -111,7 +109,7 @@ def test_a_crash_reveals_a_forgotten_vote(t):
     states(search(t, RACE, *bug, *WAIVERS))
     impossible_first = RACE.replace("timeout n1", "expect leader\nrestart n1\ntimeout n1")
     for text in RACE, impossible_first, RACE.replace("settle", "deliver 4"):
-        search(t, text, *bug, "--crashes", "1").expect(1)
+        search(t, text, *bug, *WAIVERS, "--crashes", "1").expect(1)
         commands = found(t, "Election Safety", *bug)
         check(sum("crash " in c for c in commands) == 1, commands)
 
@@ -129,7 +127,7 @@ def test_faults_are_added_while_time_flows(t):
     text = RACE.replace("timeout", "campaign").replace("settle", "advance 30ms")
     result = search(t, text, "--bug", "vote_not_durable", *WAIVERS)
     result.expect(0, out="only in the seed's order")
-    search(t, text, "--bug", "vote_not_durable", "--crashes", "1").expect(1)
+    search(t, text, "--bug", "vote_not_durable", *WAIVERS, "--crashes", "1").expect(1)
     check(sum(c.startswith("advance") for c in found(t, "Election Safety")) == 2, "not split")
 
 

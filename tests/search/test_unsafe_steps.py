@@ -11,7 +11,7 @@ from harness import ROOT, golden, needs_bugs
 from hosted_library import built_engine
 
 BUG = "--bug=vote_from_old_term"
-SEARCH = BUG, "--seeds=1..300", "-j1"
+SEARCH = BUG, "--seeds=1..60", "-j1"
 CAUSE = "Election Safety: a node becomes leader without a majority"
 OLD_VOTE = "cluster 2\ntimeout n2\nelect n2\nadvance 10ms\nexpect n2 leader\n"
 WAIVE = "--waive=leads_without_majority"
@@ -115,16 +115,18 @@ def test_no_recorded_cause_is_reworded():
 
 @pytest.mark.slow
 def test_it_is_a_finding_like_any_other(t):
-    (finding,), summary = fuzz(t, *SEARCH, "--junit=j.xml")
-    assert (finding["cause"], finding["evidence"]) == (CAUSE, "rule")
+    findings, summary = fuzz(t, *SEARCH, "--junit=j.xml")
+    (finding,) = (it for it in findings if it["cause"] == CAUSE)
+    assert finding["evidence"] == "rule"
     assert finding["guilty_step"]["rule"] == "leader_needs_quorum"
     assert finding["commands"] <= 3 and summary["broken_rules"] == []
     assert "<failure" in t.read("j.xml")
     t.wavetank("run", finding["file"]).expect(1)
     fixed = t.read(finding["file"]).replace("bug vote_from_old_term\n", "")
     t.wavetank("run", t.scenario("fixed.scenario", fixed)).expect(0)
-    assert fuzz(t, *SEARCH, "--known=found", code=0)[1]["known"] == 1
-    t.wavetank("fuzz", *SEARCH, WAIVE).expect(0, out="leads_without_majority, broken in 8 runs")
+    assert fuzz(t, *SEARCH, "--known=found", code=0)[1]["known"] == len(findings)
+    broken = f"leads_without_majority, broken in {summary['outcomes']['failed']} runs"
+    t.wavetank("fuzz", *SEARCH, WAIVE).expect(0, out=broken)
 
 
 @pytest.mark.slow

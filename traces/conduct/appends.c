@@ -141,8 +141,8 @@ static bool sender_leads_again(const review *r, const reaction *re)
 static bool answers_present_leader(const review *r, const server *s, const trace_event *reply)
 {
     const reaction *re = &s->reaction;
-    return trace_envelope_of(reply)->head.term == re->before.term && sender_leads_again(r, re) &&
-           trace_event_fields(reply).match <= re->acknowledged;
+    return trace_envelope_of(reply)->head.term == re->before.term &&
+           sender_leads_again(r, re) && trace_event_fields(reply).match <= re->acknowledged;
 }
 
 static void judge_stale(review *r, server *s, const trace_fields *f, const trace_event *reply)
@@ -155,8 +155,8 @@ static void judge_stale(review *r, server *s, const trace_fields *f, const trace
                          !sender_leads_again(r, re);
     /* It may take this occasion to handle or to answer a request of its own term. */
     const uint64_t last = review_node(r, s->id)->last.index;
-    const bool takes_entries = changes_log(re) && !(last > re->before.last.index &&
-                                                    logs_was_offered(r, s, last));
+    const bool takes_entries =
+        changes_log(re) && !(last > re->before.last.index && logs_was_offered(r, s, last));
     const bool misleads = acknowledges && !answers_present_leader(r, s, reply);
     if (misleads || follows || takes_entries) {
         trace_breach *b = review_accuse(

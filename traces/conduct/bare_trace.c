@@ -9,11 +9,11 @@
 bool bare_trace_is_routine_verb(sim_verb verb)
 {
     static const bool is_routine[SIM_VERB_COUNT] = {
-        [SIM_VERB_ADVANCE] = true,   [SIM_VERB_AWAIT] = true,    [SIM_VERB_DELIVER] = true,
-        [SIM_VERB_DROP] = true,      [SIM_VERB_DUPLICATE] = true, [SIM_VERB_HEARTBEAT] = true,
-        [SIM_VERB_NEVER] = true,     [SIM_VERB_PROPOSE] = true,  [SIM_VERB_READ] = true,
-        [SIM_VERB_REQUEST] = true,   [SIM_VERB_RETRY] = true,    [SIM_VERB_SETTLE] = true,
-        [SIM_VERB_SNAPSHOT] = true,  [SIM_VERB_TIMEOUT] = true,
+        [SIM_VERB_ADVANCE] = true,  [SIM_VERB_AWAIT] = true,     [SIM_VERB_DELIVER] = true,
+        [SIM_VERB_DROP] = true,     [SIM_VERB_DUPLICATE] = true, [SIM_VERB_HEARTBEAT] = true,
+        [SIM_VERB_NEVER] = true,    [SIM_VERB_PROPOSE] = true,   [SIM_VERB_READ] = true,
+        [SIM_VERB_REQUEST] = true,  [SIM_VERB_RETRY] = true,     [SIM_VERB_SETTLE] = true,
+        [SIM_VERB_SNAPSHOT] = true, [SIM_VERB_TIMEOUT] = true,
     };
     return is_routine[verb];
 }
@@ -23,8 +23,8 @@ bool bare_trace_is_routine(sim_event_kind kind, const sim_event_data *as)
     if (kind == SIM_EVENT_COMMAND)
         return bare_trace_is_routine_verb(as->command.verb_id);
     if (kind == SIM_EVENT_DISK)
-        return as->disk.op_id == SIM_DISK_OP_SUBMITTED || as->disk.op_id == SIM_DISK_OP_DURABLE ||
-               as->disk.op_id == SIM_DISK_OP_NOTIFIED;
+        return as->disk.op_id == SIM_DISK_OP_SUBMITTED ||
+               as->disk.op_id == SIM_DISK_OP_DURABLE || as->disk.op_id == SIM_DISK_OP_NOTIFIED;
     if (kind == SIM_EVENT_SNAPSHOT)
         return as->snapshot.op_id == SIM_SNAPSHOT_OP_TAKEN;
     return sim_event_is_message(kind) || kind == SIM_EVENT_TIMER || kind == SIM_EVENT_APPEND ||
@@ -84,7 +84,8 @@ static void take_field(void *self, const sim_field *field)
         f->last = field->point;
         f->has_last = true;
     } else if (field->kind == SIM_FIELD_ENTRIES && is_named(field, "entries")) {
-        uint64_t *terms = field->n ? sim_arena_take(&d->t->arena, field->n * sizeof *terms) : NULL;
+        uint64_t *terms =
+            field->n ? sim_arena_take(&d->t->arena, field->n * sizeof *terms) : NULL;
         for (uint32_t i = 0; i < field->n; i++)
             terms[i] = field->entries[i].term;
         f->terms = terms;
@@ -237,7 +238,9 @@ static void add_event(trace *t, const sim_event *e)
 
 trace *bare_trace_new(const trace_header *header)
 {
+    enum { USUAL_EVENTS = 1000 };
     trace *t = trace_new();
+    trace_reserve_events(t, USUAL_EVENTS);
     trace_set_header(t, header);
     return t;
 }

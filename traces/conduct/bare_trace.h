@@ -6,8 +6,8 @@
  *     trace_breaches_find_in_passed(t, &found);
  *     trace_free(t);
  *
- * Most events are "routine": messages, timers, writes, commits and requests.  A bare trace keeps
- * their numbers and none of their texts, so nothing else can be made from it.
+ * Most events are "routine": messages, timers, writes, commits and requests.  A bare trace
+ * keeps their numbers and none of their texts, so nothing else can be made from it.
  *
  * A long one can be thinned, which numbers its events anew.  bare_trace_run_seq() then still
  * gives an event's number in the run. */

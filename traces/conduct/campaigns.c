@@ -85,12 +85,13 @@ static bool counts_votes_otherwise(const review *r)
     return r->changes_members || r->has_other_votes || r->t->header.leader_resumes;
 }
 
-/* A follower may pass on what it has from the leader of its term (relays).  */
+/* A follower may pass on what it has from the leader of its term (relays). */
 static bool may_relay(const review *r, const server *s, const trace_envelope *m)
 {
     const trace_node *n = review_node(r, s->id);
     const trace_fields f = trace_fields_of(m);
-    return m->head.term == n->term && f.commit <= n->commit && logs_was_offered(r, s, f.end);
+    return m->head.term == n->term && f.commit <= n->commit &&
+           (f.end <= n->snapshot.index || logs_was_offered(r, s, f.end));
 }
 
 /* Only a leader sends AppendEntries.  But a server may show late that it leads, so this asks

@@ -1,13 +1,13 @@
 /* excuses.c - which steps a fault outside Raft's model can have caused.
  *
- * Such a fault is a loss of durable data or a forged message.  It "misleads" its node, and every
- * message of a misled node misleads the receiver.  A misled node may hold an entry that Raft
- * rules out, so no rule about logs, commits or members can accuse it.
+ * Such a fault is a loss of durable data or a forged message.  It "misleads" its node, and
+ * every message of a misled node misleads the receiver.  A misled node may hold an entry that
+ * Raft rules out, so no rule about logs, commits or members can accuse it.
  *
  * The rules of terms and votes compare a node's step only with its own state and its input.  A
- * correct node keeps them whatever it has been told, so the fault excuses only the step in which
- * it strikes.  For example, if n1 was wiped and n2 has heard of it since, n2 must still refuse a
- * candidate whose log is behind its own. */
+ * correct node keeps them whatever it has been told, so the fault excuses only the step in
+ * which it strikes.  For example, if n1 was wiped and n2 has heard of it since, n2 must still
+ * refuse a candidate whose log is behind its own. */
 #include "traces/conduct/review.h"
 
 static bool replaces_data(const trace_event *e)

@@ -438,7 +438,8 @@ static bool has_slow_heartbeat(const review *r, const server *s, sim_us limit_us
 static void judge_silence(review *r, server *s, sim_id id, sim_set stalled)
 {
     progress *p = &s->peers[id];
-    const sim_us limit_us = r->habits.has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
+    const sim_us limit_us =
+        r->habits.has_own_clock ? review_patience(r, s) : review_timeout(r, s).low;
     /* A library may wait for its calls, and TCP can hold those up long after a cut. */
     if (p->heartbeat.step && sim_has(stalled, id))
         p->heartbeat.since_us = s->free_us;

@@ -88,7 +88,8 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     trace_breach *b = &out->at[out->n];
     /* An excused breach stays beyond the end of the list, where the caller can fill it in. */
-    const bool is_of_safety = check_rule_is_about_a_step(check_rule_named(trace_rules[rule].name));
+    const bool is_of_safety =
+        check_rule_is_about_a_step(check_rule_named(trace_rules[rule].name));
     const bool is_wanted =
         (is_of_safety || !r->only_safety) && trace_model_seq(r->model) >= r->judged;
     if (is_wanted && !is_excused_by_error(s, rule, step))

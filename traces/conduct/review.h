@@ -24,8 +24,8 @@
  *
  * Most excuses are named predicates, whose comment gives the legal behavior and its test. A
  * name in capitals is a style of tests/engines/styles/style.h, "habit" refers to
- * tests/engines/habit_engine.py, and a name like split_save to tests/engines/designs.py. bench/false_breaches.c judges random runs, also those of the
- * styles.
+ * tests/engines/habit_engine.py, and a name like split_save to tests/engines/designs.py.
+ * bench/false_breaches.c judges random runs, also those of the styles.
  *
  * A server with a stopped thread, or with a handler that has not returned, is judged only by
  * history. A storage error excuses what the server omits in that step, its open duties, and its

@@ -110,7 +110,8 @@ static void judge_higher_term(review *r, server *s, const trace_node *after)
  * later (LATE_SAVE), or by another design of elections (LEADER_AS_VOTE). */
 static bool has_other_reason_to_resign(const review *r, const server *s, uint64_t term)
 {
-    return r->has_other_votes || r->changes_members || r->habits.has_own_clock || s->heard_term > term;
+    return r->has_other_votes || r->changes_members || r->habits.has_own_clock ||
+           s->heard_term > term;
 }
 
 /* Whether a message can be a reason to become a follower without a new term.  This is a

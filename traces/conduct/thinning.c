@@ -6,10 +6,10 @@
  *     n1 leads, 72,000 rounds of heartbeats, n2 crashes
  *     n1 leads, the last round,              n2 crashes
  *
- * An event carries its node's new values, and not their differences, so the state at the crash is
- * the same.  What is still open stays too: messages in flight, pending writes, entries that are
- * not committed, and each node's latest reaction.  The rules count what a trace does not show in
- * a node's favor, and the steps that remain have been judged before. */
+ * An event carries its node's new values, and not their differences, so the state at the crash
+ * is the same.  What is still open stays too: messages in flight, pending writes, entries that
+ * are not committed, and each node's latest reaction.  The rules count what a trace does not
+ * show in a node's favor, and the steps that remain have been judged before. */
 #include "sim/base/compare.h"
 #include "sim/base/fold.h"
 #include "sim/base/key_table.h"

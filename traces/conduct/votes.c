@@ -46,9 +46,9 @@ static bool may_have_asked(const server *s, sim_id candidate, uint64_t term)
     return s->asked_in[candidate] >= term || sim_has(s->unreadable, candidate);
 }
 
-/* A vote "binds" from when the server sends it or counts it.  Until then it is only a value in the
- * store, such as the vote of the term before while term and vote are two writes (split_save).
- * The vote of a preset counts as sent. */
+/* A vote "binds" from when the server sends it or counts it.  Until then it is only a value in
+ * the store, such as the vote of the term before while term and vote are two writes
+ * (split_save). The vote of a preset counts as sent. */
 static bool is_bound(const server *s, sim_id candidate, uint64_t term)
 {
     return s->bound_vote == candidate && s->bound_term == term;
@@ -70,8 +70,9 @@ static void accuse_of_changed_vote(review *r, server *s, const trace_event *e, s
                       "has voted for %s in term %" PRIu64 ", and now votes for %s",
                       r->t->names[earlier], e->as->vote.term, r->t->names[candidate]);
     else
-        review_accuse(r, s, FIGURE_2_vote_is_kept, e, "forgets its vote for %s in term %" PRIu64,
-                      r->t->names[earlier], e->as->vote.term);
+        review_accuse(r, s, FIGURE_2_vote_is_kept, e,
+                      "forgets its vote for %s in term %" PRIu64, r->t->names[earlier],
+                      e->as->vote.term);
 }
 
 /* The server sends or counts this vote.  That may have waited for a write, while the server has
@@ -79,8 +80,9 @@ static void accuse_of_changed_vote(review *r, server *s, const trace_event *e, s
 static void use_vote(review *r, server *s, sim_id candidate, uint64_t term)
 {
     const trace_node *n = review_node(r, s->id);
-    if (s->dropped_vote && s->dropped_for == candidate && s->dropped_vote->as->vote.term == term &&
-        n->term == term && vote_of(r, n) != candidate) {
+    if (s->dropped_vote && s->dropped_for == candidate &&
+        s->dropped_vote->as->vote.term == term && n->term == term &&
+        vote_of(r, n) != candidate) {
         accuse_of_changed_vote(r, s, s->dropped_vote, candidate);
         s->dropped_vote = NULL;
     }

@@ -242,10 +242,15 @@ void trace_set_library_text(trace *t, trace_event *e, trace_library_text text)
     e->library = kept.output || kept.reports ? copy(t, &kept, sizeof kept) : NULL;
 }
 
+void trace_reserve_events(trace *t, size_t n)
+{
+    t->events = sim_grow(t->events, &t->index->events_capacity, n, sizeof *t->events);
+}
+
 trace_event *trace_new_event(trace *t)
 {
-    t->events = sim_grow(t->events, &t->index->events_capacity, (size_t)t->events_n + 1,
-                         sizeof *t->events);
+    if (t->events_n >= t->index->events_capacity)
+        trace_reserve_events(t, (size_t)t->events_n + 1);
     return &t->events[t->events_n++];
 }
 

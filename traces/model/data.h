@@ -13,6 +13,7 @@ void trace_set_header(trace *t, const trace_header *header);
 void trace_add(trace *t, trace_record *record, bool keep);
 /* For a caller that makes its own copies: appends an event, which the caller must fill in. */
 trace_event *trace_new_event(trace *t);
+void trace_reserve_events(trace *t, size_t n);
 void trace_add_envelope(trace *t, uint64_t id, const trace_envelope *message);
 /* Copies the text into the trace. */
 void trace_set_library_text(trace *t, trace_event *e, trace_library_text text);

@@ -94,7 +94,8 @@ static uint8_t answer_of(const trace_envelope *m)
 static uint64_t accepted_index(const trace_envelope *reply)
 {
     if (reply->fields)
-        return reply->rpc == TRACE_RPC_APPEND ? reply->fields->match : reply->fields->last.index;
+        return reply->rpc == TRACE_RPC_APPEND ? reply->fields->match
+                                              : reply->fields->last.index;
     const trace_value *held = reply->rpc == TRACE_RPC_APPEND
                                   ? trace_own(reply, "match", TRACE_NUMBER)
                                   : trace_own(reply, "last", TRACE_TEXT);

@@ -8,6 +8,7 @@
 #include "scenarios/search/generate/plan.h"
 #include "scenarios/search/generate/caller_tactics.h"
 #include "scenarios/search/generate/error_tactics.h"
+#include "scenarios/search/generate/neighbors.h"
 #include "scenarios/search/generate/race_tactics.h"
 #include "scenarios/search/generate/steps.h"
 #include "scenarios/search/generate/sync_tactics.h"
@@ -100,9 +101,14 @@ static bool owes_answer(const search_generator *g)
     return engine_of(g)->preempt && sim_answer_is_owed(g->player.cluster);
 }
 
+static bool can_change_leader(const search_generator *g)
+{
+    return !g->over && g->nodes > 2;
+}
+
 static bool can_lose_leader(const search_generator *g)
 {
-    return !g->over && g->nodes > 2 && g->supported[MOVE_REMOVE];
+    return can_change_leader(g) && g->supported[MOVE_REMOVE];
 }
 
 static bool can_lose_leader_of_learners(const search_generator *g)
@@ -118,7 +124,7 @@ static bool can_lose_leader_of_voters(const search_generator *g)
 /* Such a transfer can outlive the office in which it began. */
 static bool transfers_in_thread(const search_generator *g)
 {
-    return !g->over && g->nodes > 2 && g->supported[MOVE_TRANSFER] && engine_of(g)->preempt;
+    return can_change_leader(g) && g->supported[MOVE_TRANSFER] && engine_of(g)->preempt;
 }
 
 /* ---- the table --------------------------------------------------------------------------- */
@@ -178,6 +184,7 @@ const search_phase_row search_phases[PHASE_COUNT] = {
                            can_lose_leader_of_voters},
     [PHASE_DEPOSED_IN_TRANSFER] = {"deposed in a transfer", 12, DRAW_IN_RUN,
                                    transfers_in_thread},
+    [PHASE_NEIGHBOR] = {"neighbor of a tactic", 8, DRAW_IN_RUN, can_change_leader},
 };
 
 bool search_plan_draws(search_generator *g, search_phase phase)
@@ -336,4 +343,5 @@ void search_generate(search_generator *g)
     play_phase(g, PHASE_LEADER_LOST_WITH_LEARNERS, search_lose_leader_in_change);
     play_phase(g, PHASE_LEADER_LOST, search_lose_leader_in_change);
     play_phase(g, PHASE_DEPOSED_IN_TRANSFER, search_depose_in_transfer);
+    play_phase(g, PHASE_NEIGHBOR, search_play_neighbor);
 }

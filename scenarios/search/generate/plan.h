@@ -32,6 +32,7 @@ typedef enum search_phase {
     PHASE_LEADER_LOST_WITH_LEARNERS,
     PHASE_LEADER_LOST,
     PHASE_DEPOSED_IN_TRANSFER,
+    PHASE_NEIGHBOR,
     PHASE_COUNT
 } search_phase;
 

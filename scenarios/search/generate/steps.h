@@ -16,6 +16,8 @@ static inline const sim_view *view(const search_generator *g, sim_id id)
 
 static inline bool step(search_generator *g, search_verb verb, sim_id node, sim_id other)
 {
+    if (g->omits_steps && search_is_fault_or_cure(verb) && search_one_in(g, 4))
+        return false;
     if (g->noise && search_below(g, 64) < g->noise)
         search_add_random(g);
     return search_add_verb(g, verb, node, other);

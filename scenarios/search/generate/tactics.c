@@ -401,7 +401,7 @@ void search_timed_outage(search_generator *g)
 /* ---- after a repair ---------------------------------------------------------------------- */
 
 /* A leader is cut off with a tail that is often longer than the whole log of its successor. */
-void search_abandoned_tail(search_generator *g)
+static bool leave_tail(search_generator *g)
 {
     const sim_id old = find_leader(g);
     const sim_id next = another_node(g, old);
@@ -409,11 +409,22 @@ void search_abandoned_tail(search_generator *g)
     step(g, MOVE_ISOLATE, old, 0);
     settle_proposals(g, old, 8);
     if (!elect(g, next, all_nodes(g) & ~sim_one(old)))
-        return;
+        return false;
     maybe(g, 3, MOVE_PROPOSE, next, 0);
     step(g, MOVE_SETTLE, 0, 0);
     maybe(g, 4, MOVE_SNAPSHOT, next, 0);
-    calm(g);
+    return true;
+}
+
+void search_leave_tail(search_generator *g)
+{
+    (void)leave_tail(g);
+}
+
+void search_abandoned_tail(search_generator *g)
+{
+    if (leave_tail(g))
+        calm(g);
 }
 
 /* A library keeps more about its log than the entries, such as the durable index, a cached last

@@ -5,6 +5,7 @@
 #include "sim/engines/outside/program_stack.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -117,6 +118,19 @@ static bool crashes_in_first_boot(const audit_call *call, const sim_action *fail
            outside_stack_stays_in_adapter(failed->text);
 }
 
+static void follow_answers(const audit_call *call)
+{
+    const audit_node *n = call->node;
+    for (const sim_action *a = call->actions; a != call->actions_end; a++)
+        running.has_reported_outcome |= a->kind == SIM_DO_DONE;
+    if (n->view.role != SIM_LEADER)
+        return;
+    running.has_gone_on_unanswered |= running.has_committed_command;
+    const audit_entry *committed = audit_entry_at(n, n->view.commit);
+    running.has_committed_command |= committed && committed->is_command &&
+                                     committed->term == n->view.term && running.has_accepted;
+}
+
 /* The hosts have validated the actions, and replace those of a broken call by a failure. */
 static void follow_call(void *self, audit_call call)
 {
@@ -133,6 +147,9 @@ static void follow_call(void *self, audit_call call)
                                       action->kind == SIM_DO_READ_ERROR;
         if (action->kind != SIM_DO_FAILED)
             continue;
+        if (call.proposal && call.before.role != SIM_LEADER && !action->index)
+            (void)snprintf(running.failed_follower, sizeof running.failed_follower, "%s",
+                           n->name);
         if (action->index == CONTRADICTS_BOOT || crashes_in_first_boot(&call, action))
             audit_note(&running, n, CONTRADICTS_BOOT,
                        "%s is asked to boot from an empty disk, but crashes in the source file "
@@ -152,6 +169,7 @@ static void follow_call(void *self, audit_call call)
         follow_action(&call, action);
     if (!n->is_given_up)
         audit_check_call(&running, &call);
+    follow_answers(&call);
 }
 
 static void forget_node(audit_node *n)
@@ -322,15 +340,33 @@ bool outside_audit_broken_rule(bool has_failed, sim_text *out)
 
 void outside_audit_missing_declaration(sim_text *out)
 {
-    if (!running.found[BREAKS_BLOCKING].order)
-        return;
-    sim_text text = sim_text_formatted(
-        "%s. A library may do that if it saves its entries later, as in groups. Its "
-        "adapter must then have the capability `blocking_writes`, "
-        "and this one does not. See docs/reference/engine_protocol.md#blocking-writes.",
-        running.found[BREAKS_BLOCKING].facts.at);
-    sim_text_wrap(out, text.at, 0, 0);
-    sim_text_char(out, '\n');
+    const audit *a = &running;
+    sim_text text = {0};
+    if (a->found[BREAKS_BLOCKING].order)
+        sim_text_format(
+            &text,
+            "%s. A library may do that if it saves its entries later, as in groups. Its "
+            "adapter must then have the capability `blocking_writes`, and this one "
+            "does not. See docs/reference/engine_protocol.md#blocking-writes.",
+            a->found[BREAKS_BLOCKING].facts.at);
+    else if (*a->failed_follower && !(a->real.cannot & SIM_CAN_FORWARDS))
+        sim_text_format(
+            &text,
+            "%s has failed on a command that it got while it did not lead. If the "
+            "library relies on its caller to check the role, refuse such a command in "
+            "the adapter, and list `forwards` in `cannot`. On Python's `observed`, "
+            "`forwards = ()` does both.",
+            a->failed_follower);
+    else if (a->real.can & SIM_CAN_ANSWERS && a->has_gone_on_unanswered &&
+             !a->has_reported_outcome)
+        sim_text_put(&text,
+                     "A leader has committed a command, but no node has reported a success. "
+                     "An adapter that takes tickets has the capability `answers`, and must "
+                     "report `done` for each. To turn that off, list `answers` in `cannot`.");
+    if (text.len) {
+        sim_text_wrap(out, text.at, 0, 0);
+        sim_text_char(out, '\n');
+    }
     sim_text_free(&text);
 }
 

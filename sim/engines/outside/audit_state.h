@@ -104,6 +104,11 @@ typedef struct audit {
      * also misleads the checks of its messages on other nodes.  So they end at the first stop.
      */
     bool has_stopped_thread;
+    /* For the checks that a default has turned on: */
+    char failed_follower[64];   /* the name of one that has crashed on a command */
+    bool has_reported_outcome;  /* of a command that a node has appended */
+    bool has_committed_command; /* as the leader, in an earlier call */
+    bool has_gone_on_unanswered;
 } audit;
 
 /* Records a contradiction, unless there is one of its kind. */

@@ -33,9 +33,10 @@ typedef struct outside_call {
     /* This changes only the words, which are the causes of stored findings.  A program's host
      * names the call itself. */
     bool is_program;
-    sim_text mistake; /* "votes for node 200 in timer() of n1: there are 1 to 3" */
-    bool names_call;  /* the host is to add the call and the node to it */
-    bool may_be_true; /* the library itself can have asked for that */
+    sim_text mistake;      /* "votes for node 200 in timer() of n1: there are 1 to 3" */
+    bool names_call;       /* the host is to add the call and the node to it */
+    bool may_be_true;      /* the library itself can have asked for that */
+    bool is_wrong_request; /* see SIM_FAILED_REQUEST */
     outside_contradiction contradiction; /* if a row of its own describes the mistake */
     sim_storage_errors errors;           /* that the node's store may still return */
     bool has_had_error;                  /* since the node's start */

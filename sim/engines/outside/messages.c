@@ -442,6 +442,7 @@ void outside_put_message(outside_cluster *c, const sim_message *head)
     outside_put(to, ",\"type\":");
     const char *type = sim_message_word(&c->program->engine, head->type);
     outside_put_text(to, type, strlen(type));
+    outside_put_number(to, ",\"term\":", head->term);
     if (m->raw_n) {
         outside_put(to, ",\"raw\":");
         outside_put_text(to, (const char *)m + head->bytes - m->raw_n, m->raw_n);
@@ -449,7 +450,6 @@ void outside_put_message(outside_cluster *c, const sim_message *head)
     }
     if (!m->is_sent)
         sim_text_put(to, ",\"forged\":true");
-    outside_put_number(to, ",\"term\":", head->term);
     for (const sim_message_value *v = t->values; v->kind != SIM_VALUE_RAW; v++)
         put_value(c, m, t, v);
 }

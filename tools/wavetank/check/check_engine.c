@@ -18,6 +18,7 @@
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/load/not_judged.h"
+#include "tools/wavetank/load/waivers.h"
 #include "tools/wavetank/check/trials.h"
 
 #include <errno.h>
@@ -233,6 +234,7 @@ static void trial_free(trial *a)
     sim_text_free(&a->script);
     sim_text_free(&a->printed);
     sim_text_free(&a->remark);
+    sim_text_free(&a->advice);
 }
 
 static bool is_plugin(const sim_engine *e)
@@ -245,7 +247,7 @@ static bool attempt(session *s, size_t i, trial *a)
     *a = (trial){.session = s, .engine = s->engine};
     outside_reuse(s->reuses);
     /* A plug-in prints to this process's own streams.  A debugger's user wants to see that. */
-    const bool captures = is_plugin(s->engine) && !s->is_short && !os_is_debugged();
+    const bool captures = is_plugin(s->engine) && s->command && !os_is_debugged();
     if (captures)
         outside_capture_begin();
     const bool passes = trials[i].try(a);
@@ -334,6 +336,11 @@ static bool play(session *s, size_t i)
         tell_wrong(&a, i);
     else if (!s->quiet)
         tell(passes ? "ok" : "-", i, says.at);
+    if (is_wrong && !s->is_short && a.advice.len) {
+        if (a.advice.len > 1 && strcmp(a.advice.at + a.advice.len - 2, "\n\n") == 0)
+            a.advice.at[--a.advice.len] = '\0'; /* it is a paragraph */
+        print_below(a.advice.at);
+    }
     if (is_wrong && a.printed.len)
         tell_printed(&a.printed);
     if (is_wrong && !s->is_short && a.script.len)
@@ -372,12 +379,38 @@ static void tell_stopping_points(const sim_engine *e)
     sim_text_free(&text);
 }
 
+/* A trial ends at its first broken rule, so only a session with all waivers shows the others. */
+static void tell_needed_waivers(const session *failed)
+{
+    session s = {.engine = failed->engine,
+                 .command = failed->command,
+                 .is_short = true,
+                 .quiet = true,
+                 .waivers.waived = waivers_all()};
+    play_all(&s);
+    for (size_t i = 0; i < TRIALS && !s.wrong; i++)
+        if (trials[i].try == try_random_runs)
+            play(&s, i);
+    trial_free_random_runs(&s);
+    check_waivers needed = failed->waivers.waived;
+    for (uint32_t bit = 0; bit < CHECK_WAIVERS_MAX; bit++)
+        needed |= (check_waivers)(s.waivers.broken[bit] > 0) << bit;
+    sim_text text = sim_text_of("if this design is safe, accept it with");
+    waivers_put_flags(needed, &text);
+    if (!s.wrong && needed != failed->waivers.waived)
+        puts(text.at);
+    sim_text_free(&text);
+    sim_text_free(&s.contradiction);
+}
+
 static int check_here(const sim_engine *e, const char *command, bool quiet, uint64_t waived)
 {
     session s = {.engine = e, .command = command, .quiet = quiet, .waivers.waived = waived};
     const bool is_complete = play_all(&s);
+    if (s.wrong && s.has_waivable_violation && !s.contradiction.len)
+        tell_needed_waivers(&s);
     sim_text omissions = {0};
-    not_judged_put(not_judged_of(e) | (not_judged_until_replies(e) & ~s.shown), &omissions);
+    not_judged_put(not_judged_of(e) | (not_judged_until_success(e) & ~s.shown), &omissions);
     const size_t waivers_at = omissions.len + 1;
     tally_put_waivers(&s.waivers, &omissions);
     if (quiet && waived)

@@ -228,9 +228,11 @@ bool try_late_snapshot(trial *a)
     trial_snapshot(a, 2);
     if (!trial_settle(a))
         return false;
+    const bool has_taken_one = trial_view(a, 2)->snapshot.index;
     trial_do(a, DO_CRASH, 2);
     trial_do(a, DO_RESTART, 2);
-    return catch_up(a, 1) && trial_shows(a, 2, "7");
+    return catch_up(a, 1) && trial_shows(a, 2, "7") &&
+           (has_taken_one || trial_give_up(a, "n2 has declined the snapshot"));
 }
 
 static bool has_got_all(void *self)

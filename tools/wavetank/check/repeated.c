@@ -150,6 +150,7 @@ bool try_random_runs(trial *a)
         const search_result result = search_run_seed(&h->space, ++made, &observer, &h->run);
         outside_audit_end(search_is_finding(result), &a->contradiction);
         tally_count_waivers(&a->session->waivers, &h->run.caveats);
+        a->session->shown |= not_judged_shown_by(&h->run.caveats);
         unsupported += result == VERDICT_NOT_APPLICABLE;
         if (result == VERDICT_CRASH)
             describe_crash(h, &a->wrong);

@@ -7,6 +7,7 @@
  * trial_expect() notes what is wrong, and false from it ends the trial.  trial_refute() notes
  * that the greeting is untrue.  The trial then goes on, but fails, and no later one is made. */
 #include "scenarios/run/judgment.h"
+#include "sim/checker/waivers.h"
 #include "sim/disk_kind.h"
 #include "sim/message_kind.h"
 #include "tools/wavetank/check/trials.h"
@@ -69,11 +70,17 @@ bool try_timeout(trial *a)
                "nobody would try again");
 }
 
+static bool is_waived(const trial *a, check_rule rule)
+{
+    return a->session->waivers.waived & check_waiver_of(rule);
+}
+
 bool try_votes(trial *a)
 {
     if (!trial_boot(a, NULL) || !trial_do(a, DO_TIMEOUT, 1) || !trial_settle(a))
         return trial_expect(a, false, "%s", a->error.text);
     const sim_view *v = trial_view(a, 1);
+    const sim_view *voter = trial_view(a, trial_view(a, 2)->vote == 1 ? 2 : 3);
     /* An adapter that only watches a library's memory cannot know whether it has a no-op. */
     const bool denies_no_op =
         a->engine->lacks & SIM_LACKS_NO_OP && !sim_disk_kind_in(a->t).shows_memory;
@@ -85,8 +92,13 @@ bool try_votes(trial *a)
             a, CONTRADICTS_DEVIATION,
             "the engine declares that it has no `no_op`, but a new leader appends one");
     return trial_expect(
-               a, trial_view(a, 2)->vote == 1 || trial_view(a, 3)->vote == 1,
+               a, voter->vote == 1,
                "n1 has asked n2 and n3, and neither reports a vote for it in its state") &&
+           trial_expect(a, v->role == SIM_LEADER || voter->term == v->term,
+                        "n1 has asked for votes in term %" PRIu64
+                        ", but the replies grant them in term %" PRIu64
+                        ": does the library get the term of each message?",
+                        v->term, voter->term) &&
            trial_expect(a, v->role == SIM_LEADER,
                         "n1 got the votes of all, and is %s of term %" PRIu64,
                         sim_role_name(v->role), v->term) &&
@@ -123,8 +135,11 @@ static bool two_candidates(trial *a, bool crash)
                       "%s", a->error.text))
         return false;
     /* n2 answers before the candidates ask each other.  n3 may have lost its pre-vote. */
+    const bool is_contest = trial_view(a, 1)->term == trial_view(a, 3)->term &&
+                            trial_view(a, 3)->role == SIM_CANDIDATE;
     trial_deliver(a, 3, 2);
-    return trial_settle(a);
+    return trial_settle(a) &&
+           (is_contest || trial_give_up(a, "n1 and n3 did not stand in the same term"));
 }
 
 bool try_second_vote(trial *a)
@@ -137,17 +152,23 @@ bool try_vote_kept(trial *a)
     return two_candidates(a, /*crash=*/true);
 }
 
-/* Only here does a commit rest on one disk alone, which shows a synchronous storage.  A new
- * adapter need not support a cluster of one yet, so the trial demands no progress. */
+/* Only here does a commit rest on one disk alone, which shows a synchronous storage. */
 bool try_sole_voter(trial *a)
 {
     if (!trial_boot_cluster(a, 1, 0, NULL))
         return false;
     if (trial_view(a, 1)->role != SIM_LEADER)
         trial_do(a, DO_TIMEOUT, 1);
+    enum { STEP_US = 50000, STEPS_MAX = 40 };
     trial_deliver_all(a);
-    trial_submit(a, 1, "add 5");
-    if (!trial_settle(a))
+    for (int i = 0; i < STEPS_MAX && trial_view(a, 1)->role != SIM_LEADER; i++)
+        trial_advance(a, STEP_US);
+    if (!trial_expect(
+            a, trial_view(a, 1)->role == SIM_LEADER,
+            "n1 is the only voter, and is still %s two seconds after its timeout: its "
+            "own vote is a majority",
+            sim_role_name(trial_view(a, 1)->role)) ||
+        !trial_propose(a, 1, "add 5"))
         return false;
     if (sim_has_own_files(a->t)) { /* only a crash shows which of their bytes are durable */
         trial_do(a, DO_CRASH, 1);
@@ -166,7 +187,7 @@ bool try_slow_disk(trial *a)
     trial_do(a, DO_HOLD_DISK, 2);
     if (!trial_expect(a, trial_do(a, DO_TIMEOUT, 1), "%s", a->error.text) || !trial_settle(a) ||
         !trial_expect(
-            a, trial_view(a, 1)->role != SIM_LEADER,
+            a, trial_view(a, 1)->role != SIM_LEADER || is_waived(a, RULE_restart_lowers_vote),
             "n2 tells n1 of its vote before its disk has it: after a crash it would vote "
             "again. Save first, and send when that is written"))
         return false;
@@ -230,14 +251,20 @@ bool try_crash(trial *a)
         return false;
     const sim_view before = *trial_view(a, 1);
     trial_do(a, DO_CRASH, 1);
-    if (!trial_expect(
-            a, trial_view(a, 1)->term == before.term && trial_view(a, 1)->vote == before.vote,
-            "n1 was in term %" PRIu64 " with a vote, and its disk has term %" PRIu64
-            ": it has to `save` both",
-            before.term, trial_view(a, 1)->term) ||
+    const bool has_term = trial_view(a, 1)->term == before.term;
+    const bool has_vote = trial_view(a, 1)->vote == before.vote;
+    /* The checkers would tell the same at the restart, as a rule that can be waived. */
+    a->session->has_waivable_violation |= has_term && !has_vote;
+    if (!trial_expect(a, has_term && (has_vote || is_waived(a, RULE_restart_lowers_vote)),
+                      "n1 was in term %" PRIu64 " with a vote, and its disk has term %" PRIu64
+                      ": it has to `save` both",
+                      before.term, trial_view(a, 1)->term) ||
         !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
         return false;
     trial_do(a, DO_RESTART, 1);
+    if (!trial_view(a, 1)->term || sim_failure(a->t))
+        sim_text_set(&a->advice,
+                     "if the library keeps nothing on disk, list `restarts` in `cannot`");
     if (!trial_expect(a, trial_view(a, 1)->term >= before.term,
                       "n1 comes back in term %" PRIu64 ", and its disk had %" PRIu64,
                       trial_view(a, 1)->term, before.term) ||
@@ -273,10 +300,13 @@ bool try_deposed(trial *a)
     trial_do(a, DO_ISOLATE, 3);
     if (!trial_propose(a, 1, "add 5"))
         return false;
+    const uint64_t term = trial_view(a, 1)->term;
     trial_do(a, DO_CRASH, 2);
     trial_heal(a);
     if (!trial_expect(a, trial_do(a, DO_TIMEOUT, 3), "%s", a->error.text) || !trial_settle(a))
         return false;
+    if (trial_view(a, 1)->term == term)
+        return trial_give_up(a, "n3 has not deposed n1, as with pre-votes");
     return trial_expect(
         a, trial_view(a, 1)->role != SIM_FOLLOWER || trial_is_armed(a, 1, SIM_TIMER_ELECTION),
         "n1 has stepped down for the higher term of n3, and has refused its vote, but has not "
@@ -311,7 +341,7 @@ bool try_time(trial *a)
         return false;
     for (int i = 0; i < 6; i++) {
         const sim_id who = (sim_id)(i % 3 + 1);
-        const bool is_cut_off = i % 2 == 1;
+        const bool is_cut_off = i % 2 == 1 || sim_engine_cannot(a->engine, SIM_NEEDS_RESTART);
         if (is_cut_off)
             trial_do(a, DO_ISOLATE, who);
         else

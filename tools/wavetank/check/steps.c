@@ -57,6 +57,8 @@ bool trial_do(trial *a, trial_verb verb, sim_id id)
         [DO_FAIL_APP] = {"fail app", fail_app},
         [DO_ISOLATE] = {"isolate", isolate},
     };
+    if (verb == DO_RESTART && sim_engine_cannot(a->engine, SIM_NEEDS_RESTART))
+        return trial_give_up(a, "the engine has `restarts` in `cannot`");
     return trial_record(a, verbs[verb].run(a->t, id, &a->error), "%s n%d", verbs[verb].words,
                         id);
 }

@@ -24,6 +24,7 @@ bool trial_expect(trial *a, bool good, const char *format, ...)
         sim_text_put(&a->wrong, sim_failure(a->t));
     } else if (v) {
         a->breaks_rule = true;
+        a->session->has_waivable_violation |= check_waiver_of(check_rule_named(v->rule)) != 0;
         sim_text_format(&a->wrong, "%s is violated (%s): %s; %s", v->invariant, v->cite, v->one,
                         v->other);
         if (v->detail && *v->detail)
@@ -38,6 +39,16 @@ bool trial_refute(trial *a, outside_contradiction declaration, const char *facts
 {
     if (!a->contradiction.len)
         outside_contradiction_put(declaration, facts, &a->contradiction);
+    return false;
+}
+
+bool trial_give_up(trial *a, const char *why)
+{
+    if (!trial_expect(a, true, "%s", "") || a->wrong.len || a->is_unsupported)
+        return false;
+    a->is_unsupported = true;
+    sim_text_clear(&a->remark);
+    sim_text_format(&a->remark, "not judged: %s", why);
     return false;
 }
 
@@ -82,6 +93,8 @@ void trial_end_run(trial *a, bool has_failed)
     sim_text later = {0}; /* only the trial's first contradiction is kept */
     if (!a->broken_rule.len)
         outside_audit_broken_rule(has_failed, &a->broken_rule);
+    if (has_failed && !a->broken_rule.len && !a->advice.len)
+        outside_audit_missing_declaration(&a->advice);
     outside_audit_end(has_failed, a->contradiction.len ? &later : &a->contradiction);
     sim_text_free(&later);
 }

@@ -15,13 +15,14 @@
 /* What the trials of one engine share. */
 typedef struct session {
     const sim_engine *engine;
-    const char *command; /* the value of --engine; NULL in a short session */
+    const char *command; /* the value of --engine; NULL: a search has asked */
     bool is_short;       /* it only looks for a contradiction, and prints nothing */
     bool quiet;          /* it prints only what is wrong */
     bool reuses;         /* a program serves one trial after another, if it offers `reset` */
     struct history *random_runs; /* see repeated.c; NULL before that trial */
     size_t right, wrong, left_out;
     bool has_tried_correction;
+    bool has_waivable_violation;
     not_judged_set shown; /* by the runs so far */
     sim_text contradiction;
     tally waivers; /* only its waived rules, and the runs that broke them */
@@ -38,6 +39,7 @@ typedef struct trial {
     sim_text script;        /* a scenario with the steps of the latest run, or nothing */
     sim_text printed;       /* by a plug-in */
     sim_text remark;        /* on a trial that is passed, or the reason why it is not offered */
+    sim_text advice;        /* for one that is wrong: how to turn off what it has checked */
     bool breaks_rule;       /* `wrong` is a violation */
     bool script_fails;      /* by a violation, a failure of the engine or a difference */
     bool is_unsupported, has_hung;
@@ -53,6 +55,9 @@ bool trial_expect(trial *a, bool good, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* The trial has shown that a declaration of the engine is not true.  Returns false. */
 bool trial_refute(trial *a, outside_contradiction declaration, const char *facts);
+/* The event that the trial is about has not happened, so it is neither right nor wrong. Returns
+ * false. */
+bool trial_give_up(trial *a, const char *why);
 const sim_view *trial_view(const trial *a, sim_id id);
 bool trial_is_armed(const trial *a, sim_id id, sim_timer timer);
 /* The name of the type of the first message in flight, or NULL. */

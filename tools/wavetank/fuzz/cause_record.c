@@ -212,11 +212,18 @@ static bool was_assertion(const char *recorded, const char *cause)
     return false;
 }
 
+/* Up to 0.15.0, this was a failure of the engine. */
+static bool was_refused_request(const char *recorded, const char *cause)
+{
+    return strstr(recorded, " with prev which puts the entry at but that entry is") &&
+           strstr(cause, check_rules[RULE_request_shows_the_log].cause);
+}
+
 bool cause_record_has(const cause_record *record, const char *cause)
 {
     const char *recorded = record->cause;
     if (is_cause_or_symptom(recorded, cause) || has_corrected_step(recorded, cause) ||
-        was_assertion(recorded, cause))
+        was_assertion(recorded, cause) || was_refused_request(recorded, cause))
         return true;
     /* For a lab, 0.4.0 has recorded "deadlock: deadlock GetState never returns". */
     const char *rest = sim_wording_after(cause, "deadlock: ");

@@ -39,8 +39,8 @@ void cause_record_write_guilty_rule(const char *name, sim_text *out);
 uint64_t cause_record_read_guilty_rule(const char *text);
 /* Returns the rules of all such comments in a file's decoded text. */
 uint64_t cause_record_read_named_rules(const char *text);
-/* The same, but a file without a guilty rule has all rules of the thesis, because releases up to
- * 0.10.0 did not list those of their bug. */
+/* The same, but a file without a guilty rule has all rules of the thesis, because releases up
+ * to 0.10.0 did not list those of their bug. */
 uint64_t cause_record_read_rules(const char *text);
 /* The same for the grade that the user has accepted.  An outage is the gravest, and needs no
  * line.  Without a line, the result is GRADE_NONE, and an unknown word is the mildest grade. */

@@ -115,10 +115,10 @@ const known_cause *known_find_of_kind(const known_list *list, const search_verdi
                                       mixed_kind kind);
 known_excess known_excess_of(const known_list *list, const search_verdict *failure);
 /* Whether a failing run is played again to find the rules that it breaks.  Every harm is, and
- * every missed goal or unsafe step in the first seeds of a range, unless its file may be an older one. Of
- * the others a sample is, which depends on the seed and the length of its run, so jobs and
- * shards do not affect it.  A failure that is not known is taken if any list would take it, as
- * in a later search. */
+ * every missed goal or unsafe step in the first seeds of a range, unless its file may be an
+ * older one. Of the others a sample is, which depends on the seed and the length of its run, so
+ * jobs and shards do not affect it.  A failure that is not known is taken if any list would
+ * take it, as in a later search. */
 bool known_examines(const known_list *list, uint64_t first_seed, uint64_t seed, uint64_t events,
                     const search_verdict *failure);
 /* Sets failure->guilty by another run of its text.  False: the engine has failed in that. */

@@ -27,6 +27,7 @@ tools_files += files(
   'library_line.c',
   'mixed_check.c',
   'mixed_class.c',
+  'needed_waivers.c',
   'paired_run.c',
   'process_judges.c',
   'remark_runs.c',

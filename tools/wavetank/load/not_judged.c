@@ -7,6 +7,7 @@
 #include "scenarios/search/own_timers.h"
 #include "sim/disk_kind.h"
 #include "sim/folders.h"
+#include "sim/going_on.h"
 
 #include <assert.h>
 #include <jansson.h>
@@ -76,15 +77,20 @@ static const struct part {
     sim_need need;    /* or cannot do this; the default, SIM_NEEDS_NOTHING, is always met */
     bool (*is_left_out_of)(const sim_builds *pair); /* only for not_judged_when_mixed() */
     bool is_limit;                                  /* of Wavetank, so no engine can add it */
+    uint32_t exercise; /* it is also left out until a run has this bit of sim_exercised() */
 } parts[] = {
     {"answers", "answers", .ability = SIM_CAN_ANSWERS},
     {"timers", "timers", .ability = SIM_CAN_TIMERS},
-    {"races", "races", .need = SIM_NEEDS_PREEMPT},
-    {"reads", "reads", .need = SIM_NEEDS_READ},
-    {"apply_path", "the apply path", .ability = SIM_CAN_APPLIED},
-    {"snapshots", "snapshots", .need = SIM_NEEDS_SNAPSHOT},
-    {"membership_changes", "membership changes", .need = SIM_NEEDS_CHANGE},
-    {"transfers", "transfers", .need = SIM_NEEDS_TRANSFER},
+    {"races", "races", .need = SIM_NEEDS_PREEMPT, .exercise = SIM_EXERCISED_PREEMPTION},
+    {"reads", "reads", .need = SIM_NEEDS_READ, .exercise = SIM_EXERCISED_READ},
+    {"apply_path", "the apply path", .ability = SIM_CAN_APPLIED,
+     .exercise = SIM_EXERCISED_WRITE},
+    {"snapshots", "snapshots", .need = SIM_NEEDS_SNAPSHOT,
+     .exercise = SIM_EXERCISED_COMPACTION},
+    {"membership_changes", "membership changes", .need = SIM_NEEDS_CHANGE,
+     .exercise = SIM_EXERCISED_CHANGE},
+    {"transfers", "transfers", .need = SIM_NEEDS_TRANSFER, .exercise = SIM_EXERCISED_TRANSFER},
+    {"restarts", "restarts", .need = SIM_NEEDS_RESTART},
     {"storage_errors", "storage errors", .need = SIM_NEEDS_STORAGE_ERRORS},
     {"storage", "storage", .is_left_out_on = lacks_files},
     {"unsynced_writes", "unsynced writes", .is_left_out_on = hides_syncs},
@@ -159,13 +165,17 @@ static not_judged_set part_named(const char *name)
 
 not_judged_set not_judged_shown_by(const run_caveats *run)
 {
-    return (run->has_confirmed ? part_named("answers") : 0) |
+    not_judged_set exercised = 0;
+    for (uint32_t i = 0; i < PARTS; i++)
+        exercised |= parts[i].exercise & run->exercised ? 1U << i : 0;
+    return exercised | (run->has_confirmed ? part_named("answers") : 0) |
+           (run->had_storage_error ? part_named("storage_errors") : 0) |
            (run->has_directory_syncs ? part_named("unsynced_names") : 0) |
            (run->has_vote ? part_named("votes") : 0) |
            (run->has_acknowledgment ? part_named("acknowledgments") : 0);
 }
 
-not_judged_set not_judged_until_replies(const sim_engine *engine)
+static not_judged_set until_replies(const sim_engine *engine)
 {
     if (!(engine->cannot & SIM_CAN_STANDARD_MESSAGES))
         return 0; /* other names would end the run */
@@ -174,11 +184,15 @@ not_judged_set not_judged_until_replies(const sim_engine *engine)
 
 not_judged_set not_judged_until_success(const sim_engine *engine)
 {
+    if (engine == &sim_engine_native)
+        return 0;
     const run_caveats awaited = {
+        .exercised = UINT32_MAX,
+        .had_storage_error = true,
         .has_confirmed = engine->can & SIM_CAN_ANSWERS,
         .has_directory_syncs = sim_disk_kind_of(engine, NULL).reports_syncs,
     };
-    return not_judged_shown_by(&awaited) | not_judged_until_replies(engine);
+    return not_judged_shown_by(&awaited) | until_replies(engine);
 }
 
 not_judged_set not_judged_races(void)

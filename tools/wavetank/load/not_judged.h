@@ -14,11 +14,9 @@
 typedef uint32_t not_judged_set;
 
 not_judged_set not_judged_of(const sim_engine *engine);
-/* What is not judged either until the library has reported a success, or a sync of a
- * directory.  A library that always answers "unknown" breaks no promise. */
+/* What is not judged either until a run has exercised it, such as a read, a storage error or
+ * the report of a success.  A library that always answers "unknown" breaks no promise. */
 not_judged_set not_judged_until_success(const sim_engine *engine);
-/* The part of that which waits for a vote and an acknowledgment with the standard names. */
-not_judged_set not_judged_until_replies(const sim_engine *engine);
 /* Those of them that this run has shown. */
 not_judged_set not_judged_shown_by(const run_caveats *run);
 /* What is not judged either if a run was not applicable for this reason, which may be "". */

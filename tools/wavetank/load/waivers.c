@@ -34,6 +34,14 @@ bool waivers_given(const char *command, const cmd_args *args, int option, check_
     return are_valid;
 }
 
+check_waivers waivers_all(void)
+{
+    check_waivers all = 0;
+    for (check_rule rule = 0; rule < RULE_COUNT; rule++)
+        all |= check_waiver_of(rule);
+    return all;
+}
+
 void waivers_put_flags(check_waivers waived, sim_text *out)
 {
     sim_text_put(out, waived ? " --waive " : "");

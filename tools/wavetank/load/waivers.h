@@ -12,6 +12,7 @@
 
 /* Takes them from the command line.  False: one cannot be waived, and that was reported. */
 bool waivers_given(const char *command, const cmd_args *args, int option, check_waivers *out);
+check_waivers waivers_all(void);
 /* Appends " --waive ID" for each. */
 void waivers_put_flags(check_waivers waived, sim_text *out);
 /* Appends "waive=ID ID" for the options of a scenario_overrides. */

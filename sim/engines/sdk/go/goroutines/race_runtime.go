@@ -19,7 +19,6 @@ func self() *runtime.WavetankGoroutine  { return runtime.WavetankSelf() }
 func creatorOfSelf() uintptr            { return runtime.WavetankCreator() }
 func filesWithPoints() []fileWithPoints { return runtime.WavetankFiles }
 func knownSources() []knownSource       { return runtime.WavetankSources }
-func adapterAsksForErrors() bool        { return runtime.WavetankAsksForErrors }
 
 func belongsToNode(goroutineID string) bool {
 	id, _ := strconv.ParseUint(goroutineID, 10, 64)

@@ -26,5 +26,4 @@ func self() *runtimeGoroutine           { return &runtimeGoroutine{} }
 func creatorOfSelf() uintptr            { return 0 }
 func filesWithPoints() []fileWithPoints { return nil }
 func knownSources() []knownSource       { return nil }
-func adapterAsksForErrors() bool        { return false }
 func belongsToNode(string) bool         { return true }

@@ -43,7 +43,6 @@ func offerDiskFaults(about *wavetank.About) {
 		about.Cannot = append(slices.Clip(about.Cannot), "blocking_writes", "storage_errors")
 	}
 	about.BlockingWrites = true
-	about.StorageErrors = about.StorageErrors || adapterAsksForErrors()
 	about.Can = slices.Clone(about.Can)
 	for word, declared := range map[string]*bool{
 		"blocking_writes": &about.BlockingWrites, "storage_errors": &about.StorageErrors} {

@@ -40,8 +40,9 @@ class Puppet(observed.Adapter):
     heartbeat_timeout = campaign = election_timeout
 
     def memory(self):
-        return observed.Memory(self.role, self.term, self.vote, self.leader, self.commit,
-                               **self.more)
+        return observed.Memory(
+            self.role, self.term, self.vote, self.leader, self.commit, **self.more
+        )
 
     def storage(self):
         return observed.Storage(self.term, self.vote, self.log, self.snap, self.first)
@@ -97,13 +98,22 @@ def values(action):
 
 
 def timers(answer):
-    return [("-" if action.get("stop") else "+") + action["timer"]
-            for action in answer["do"] if action["do"] == "timer"]
+    return [
+        ("-" if action.get("stop") else "+") + action["timer"]
+        for action in answer["do"]
+        if action["do"] == "timer"
+    ]
 
 
 def heartbeat(**fields):
-    return {"term": 1, "prevLogIndex": 4, "prevLogTerm": 1, "entries": [], "leaderCommit": 0,
-            **fields}
+    return {
+        "term": 1,
+        "prevLogIndex": 4,
+        "prevLogTerm": 1,
+        "entries": [],
+        "leaderCommit": 0,
+        **fields,
+    }
 
 
 # ---- writes ----
@@ -119,8 +129,13 @@ def test_writes_and_messages_keep_the_librarys_order(boot):
 
     done = boot().does(script=script)
     assert [(action["do"], action.get("to"), action.get("term")) for action in done] == [
-        ("send", "n2", 0), ("save", None, 1), ("append", None, None), ("send", "n2", 1),
-        ("send", "n3", 1), ("save", None, 2)]
+        ("send", "n2", 0),
+        ("save", None, 1),
+        ("append", None, None),
+        ("send", "n2", 1),
+        ("send", "n3", 1),
+        ("save", None, 2),
+    ]
 
 
 @dataclasses.dataclass
@@ -139,19 +154,24 @@ def test_the_disk_follows_any_form_of_log(boot, form):
     slots = [Mutable(0, b"") for _ in range(200)]
     for _ in range(60):
         before = list(terms)
-        terms[dice.randint(max(0, len(terms) - 3), len(terms)):] = dice.choices(
-            [1, 2], k=dice.randrange(4))
+        terms[dice.randint(max(0, len(terms) - 3), len(terms)) :] = dice.choices(
+            [1, 2], k=dice.randrange(4)
+        )
         for slot, entry in zip(slots, log(*terms)):
             slot.term, slot.data = entry["term"], entry["command"].encode()
-        shown = {"list": log(*terms), "placeholder": [None, *log(*terms)],
-                 "dict": dict(enumerate(log(*terms), 1)), "in place": slots[:len(terms)],
-                 "store": dict(enumerate(log(*terms))).values(),
-                 "tuples": [(e["term"], e["command"].encode()) for e in log(*terms)]}[form]
+        shown = {
+            "list": log(*terms),
+            "placeholder": [None, *log(*terms)],
+            "dict": dict(enumerate(log(*terms), 1)),
+            "in place": slots[: len(terms)],
+            "store": dict(enumerate(log(*terms))).values(),
+            "tuples": [(e["term"], e["command"].encode()) for e in log(*terms)],
+        }[form]
         done = node.does(log=shown, first=0 if form == "placeholder" else None)
         assert len(done) == (terms != before)
         for append in done:
             kept = append["index"] - 1
-            assert before[kept:kept + 1] != terms[kept:kept + 1]  # nothing is written again
+            assert before[kept : kept + 1] != terms[kept : kept + 1]  # nothing is written again
             disk[kept:] = append["entries"]
         assert disk == [{"term": e["term"], "data": e["command"]} for e in log(*terms)]
 
@@ -163,7 +183,10 @@ def test_a_stored_commit_index_follows_its_entries(boot):
 
     done = boot(Commits).does(term=1, log=log(1), commit=1)
     assert [(action["do"], action.get("commit")) for action in done] == [
-        ("save", None), ("append", None), ("save", 1)]
+        ("save", None),
+        ("append", None),
+        ("save", 1),
+    ]
 
 
 def test_a_library_may_send_before_it_can_be_shown(boot):
@@ -174,7 +197,10 @@ def test_a_library_may_send_before_it_can_be_shown(boot):
             self.term = 3
 
     assert [(a["do"], a.get("term")) for a in boot(Eager).started["do"]] == [
-        ("save", 3), ("send", 3), ("timer", None)]
+        ("save", 3),
+        ("send", 3),
+        ("timer", None),
+    ]
 
 
 # ---- the state machine and snapshots ----
@@ -183,8 +209,12 @@ ASKED = {"last": "2@1", "data": "snapshot 7", "members": MEMBERS}
 
 
 def applied_two(node):
-    return node.does(script=lambda it: [it.apply("1 x"), it.apply(None), it.apply(b"2 x", 2)],
-                     term=1, log=log(1, 1, 1), commit=2)
+    return node.does(
+        script=lambda it: [it.apply("1 x"), it.apply(None), it.apply(b"2 x", 2)],
+        term=1,
+        log=log(1, 1, 1),
+        commit=2,
+    )
 
 
 def compact(it):
@@ -201,10 +231,18 @@ def test_a_snapshot_is_taken_installed_and_found_after_a_crash(boot):
     for kept in ([], log(1, 1, 1)[2:]):
         follower = boot()
         follower.does(term=1, log=log(1, 1, 1))
-        done = follower.does(script=lambda it: it.load_state(it.snap.state), snap=leader.it.snap,
-                             log=kept)
-        assert done == [restored, {"do": "install", **ASKED, "extra": compacted["extra"],
-                                   **({"keeps_log": True} if kept else {})}]
+        done = follower.does(
+            script=lambda it: it.load_state(it.snap.state), snap=leader.it.snap, log=kept
+        )
+        assert done == [
+            restored,
+            {
+                "do": "install",
+                **ASKED,
+                "extra": compacted["extra"],
+                **({"keeps_log": True} if kept else {}),
+            },
+        ]
     assert boot(term=1, snapshot={**ASKED, "extra": compacted["extra"]}).it.snap == leader.it.snap
 
 
@@ -231,8 +269,9 @@ def test_a_library_keeps_its_own_indexes(boot, first):
     sent = node.sent(heartbeat(prevLogIndex=first - 1, prevLogTerm=-1, leaderCommit=first))
     assert (sent["prev"], sent["commit"]) == ("0@0", 1)
     assert node.sent({"success": True, "matchIndex": first})["match"] == 1
-    answer = node.ask(script=lambda it: it.apply("2 x", first + 1), log=log(1, 1, 1),
-                      commit=first + 1)
+    answer = node.ask(
+        script=lambda it: it.apply("2 x", first + 1), log=log(1, 1, 1), commit=first + 1
+    )
     assert [answer["commit"], *[action["index"] for action in answer["do"]]] == [2, 2, 1]
     (compacted,) = node.does("snapshot", fields=ASKED)
     assert (compacted["last"], node.it.snap.index) == ("2@1", first + 1)
@@ -307,10 +346,11 @@ def test_optional_calls_are_offered_and_the_librarys_loop_runs_after_them(boot):
                 self.answer.ready(ticket, self.commit)
 
     node = boot(Reads)
-    assert set(node.ask("hello")["can"]) - {"storage_errors"} == {"campaign", "read", "applied"}
+    assert set(node.ask("hello")["can"]) == {"campaign", "read", "applied"}
     node.ask(role="leader", commit=4)
     assert node.does("read", fields={"ticket": 9, "lease": False}) == [
-        {"do": "ready", "ticket": 9, "index": 4}]
+        {"do": "ready", "ticket": 9, "index": 4}
+    ]
 
 
 def test_the_module_random_does_not_depend_on_other_nodes(boot):
@@ -339,32 +379,68 @@ class AppendEntriesArgs:
         self.Entries = None
 
 
-@pytest.mark.parametrize(("names", "message", "expected"), [
-    ({}, {"type": "ballot", "last_log_index": 5, "lastLogTerm": 1},
-     {"type": "RequestVote", "last": "5@1"}),
-    ({}, {"type": "pre_vote_request", "lastLogIndex": 5, "lastLogTerm": 1},
-     {"type": "PreVote", "last": "5@1"}),
-    ({}, {"pre_vote": True, "voteGranted": True}, {"type": "PreVoteReply", "granted": True}),
-    ({}, {"type": Kind.REQUEST_VOTE_RESPONSE, "vote_granted": False},
-     {"type": "RequestVoteReply", "granted": False}),
-    ({}, AppendEntriesArgs(),
-     {"type": "AppendEntries", "term": 3, "prev": "5@2", "commit": 4, "entries": []}),
-    ({}, heartbeat(entries=[{"term": 1, "command": None}, {"term": 1, "data": b"1 x"}]),
-     {"type": "AppendEntries", "term": 1, "prev": "4@1", "commit": 0,
-      "entries": [{"term": 1, "kind": "noop"}, {"term": 1, "data": "1 x"}]}),
-    ({}, {"lastIncludedIndex": 7, "lastIncludedTerm": 2},
-     {"type": "InstallSnapshot", "last": "7@2"}),
-    ({}, {"type": "client_reply", "success": True}, {"type": "Other"}),
-    ({}, {"type": 7, "voteGranted": False, "prevLogIndex": 0}, {"type": "Other"}),
-    ({}, b"opaque", {"type": "Other"}),
-    ({"Forward": ("ask", "tell")}, {"type": "tell"}, {"type": "Forward"}),
-    ({"type": "kind", "AppendEntriesReply": Kind.ACK, "success": "yes",
-      "matchIndex": lambda m: m["next"] - 1}, {"kind": Kind.ACK, "yes": 1, "next": 8},
-     {"type": "AppendEntriesReply", "ok": True, "match": 7}),
-    ({"RequestVoteReply": "vote", "voteGranted": lambda m: True}, {"type": "vote"},
-     {"type": "RequestVoteReply", "granted": True}),
-    ({"voteGranted": lambda m: True}, {"type": "ping"}, {"type": "Other"}),
-])
+@pytest.mark.parametrize(
+    ("names", "message", "expected"),
+    [
+        (
+            {},
+            {"type": "ballot", "last_log_index": 5, "lastLogTerm": 1},
+            {"type": "RequestVote", "last": "5@1"},
+        ),
+        (
+            {},
+            {"type": "pre_vote_request", "lastLogIndex": 5, "lastLogTerm": 1},
+            {"type": "PreVote", "last": "5@1"},
+        ),
+        ({}, {"pre_vote": True, "voteGranted": True}, {"type": "PreVoteReply", "granted": True}),
+        (
+            {},
+            {"type": Kind.REQUEST_VOTE_RESPONSE, "vote_granted": False},
+            {"type": "RequestVoteReply", "granted": False},
+        ),
+        (
+            {},
+            AppendEntriesArgs(),
+            {"type": "AppendEntries", "term": 3, "prev": "5@2", "commit": 4, "entries": []},
+        ),
+        (
+            {},
+            heartbeat(entries=[{"term": 1, "command": None}, {"term": 1, "data": b"1 x"}]),
+            {
+                "type": "AppendEntries",
+                "term": 1,
+                "prev": "4@1",
+                "commit": 0,
+                "entries": [{"term": 1, "kind": "noop"}, {"term": 1, "data": "1 x"}],
+            },
+        ),
+        (
+            {},
+            {"lastIncludedIndex": 7, "lastIncludedTerm": 2},
+            {"type": "InstallSnapshot", "last": "7@2"},
+        ),
+        ({}, {"type": "client_reply", "success": True}, {"type": "Other"}),
+        ({}, {"type": 7, "voteGranted": False, "prevLogIndex": 0}, {"type": "Other"}),
+        ({}, b"opaque", {"type": "Other"}),
+        ({"Forward": ("ask", "tell")}, {"type": "tell"}, {"type": "Forward"}),
+        (
+            {
+                "type": "kind",
+                "AppendEntriesReply": Kind.ACK,
+                "success": "yes",
+                "matchIndex": lambda m: m["next"] - 1,
+            },
+            {"kind": Kind.ACK, "yes": 1, "next": 8},
+            {"type": "AppendEntriesReply", "ok": True, "match": 7},
+        ),
+        (
+            {"RequestVoteReply": "vote", "voteGranted": lambda m: True},
+            {"type": "vote"},
+            {"type": "RequestVoteReply", "granted": True},
+        ),
+        ({"voteGranted": lambda m: True}, {"type": "ping"}, {"type": "Other"}),
+    ],
+)
 def test_a_message_is_described_by_its_names(boot, names, message, expected):
     node = boot(with_names(names))
     assert values(node.sent(message)) == {"term": 0, **expected}
@@ -376,8 +452,12 @@ def test_the_thesiss_reply_acknowledges_the_entries_of_its_request(boot):
     for success, match in ((True, 6), (False, 0)):
         reply = {"term": 1, "success": success}
         answer = boot().hears(heartbeat(entries=log(1, 1)), lambda it, m=reply: it.send("n2", m))
-        assert values(answer["do"][0]) == {"type": "AppendEntriesReply", "term": 1, "ok": success,
-                                           "match": match}
+        assert values(answer["do"][0]) == {
+            "type": "AppendEntriesReply",
+            "term": 1,
+            "ok": success,
+            "match": match,
+        }
 
 
 def test_an_impossible_index_is_left_to_the_checkers_once_there_is_a_log(boot):
@@ -409,49 +489,70 @@ def swallowed(it):
         it.send("n9", "hello")
 
 
-@pytest.mark.parametrize(("changes", "script", "says"), [
-    ({"role": 2}, None, "the role in memory() is 2"),
-    ({"leader": 2}, None, "the leader in memory() is 2, but must be a node's name"),
-    ({"vote": -1}, None, "the vote in storage() is -1"),
-    ({"more": {"x": 1}}, None, "memory() raises TypeError"),
-    ({"log": None}, None, "the log in storage() raises TypeError"),
-    ({"log": [(1, "x")]}, None, "add entry(self, own)"),
-    ({"log": [{"term": 1, "cmd": "1 x"}]}, None, "add entry(self, own)"),
-    ({"log": [wavetank.Entry(1, b"x", "noop")]}, None, "a no-op with the data b'x'"),
-    ({"snap": (1, 1)}, None, "which is no observed.Snapshot"),
-    ({"snap": observed.Snapshot(1, 1, b"x")}, None, "which save_state() has not returned"),
-    ({}, swallowed, "the receiver in send() is 'n9'"),
-    ({}, lambda it: it.send("n2", lambda: 0), "pickling a message raises"),
-    ({}, lambda it: it.send("n2", heartbeat(leaderCommit=None)), "has no field leaderCommit"),
-    ({}, lambda it: it.send("n2", {"prevLogIndex": 0, "prevLogTerm": 0, "leaderCommit": 0}),
-     "has no field entries"),
-    ({}, lambda it: it.send("n2", {"type": "AppendEntriesReply", "success": True}),
-     "has no field matchIndex"),
-    ({}, lambda it: it.apply({"op": 1}, 1), "which is no text"),
-    ({}, lambda it: it.save_state(), "switch off the library's own schedule"),
-    ({}, lambda it: it.load_state(None), "the argument of load_state() is None"),
-    ({}, observed.Adapter.heartbeat_timeout, "no function heartbeat_timeout(self)"),
-])
+@pytest.mark.parametrize(
+    ("changes", "script", "says"),
+    [
+        ({"role": 2}, None, "the role in memory() is 2"),
+        ({"leader": 2}, None, "the leader in memory() is 2, but must be a node's name"),
+        ({"vote": -1}, None, "the vote in storage() is -1"),
+        ({"more": {"x": 1}}, None, "memory() raises TypeError"),
+        ({"log": None}, None, "the log in storage() raises TypeError"),
+        ({"log": [(1, "x")]}, None, "add entry(self, own)"),
+        ({"log": [{"term": 1, "cmd": "1 x"}]}, None, "add entry(self, own)"),
+        ({"log": [wavetank.Entry(1, b"x", "noop")]}, None, "a no-op with the data b'x'"),
+        ({"snap": (1, 1)}, None, "which is no observed.Snapshot"),
+        ({"snap": observed.Snapshot(1, 1, b"x")}, None, "which save_state() has not returned"),
+        ({}, swallowed, "the receiver in send() is 'n9'"),
+        ({}, lambda it: it.send("n2", lambda: 0), "pickling a message raises"),
+        ({}, lambda it: it.send("n2", heartbeat(leaderCommit=None)), "has no field leaderCommit"),
+        (
+            {},
+            lambda it: it.send("n2", {"prevLogIndex": 0, "prevLogTerm": 0, "leaderCommit": 0}),
+            "has no field entries",
+        ),
+        (
+            {},
+            lambda it: it.send("n2", {"type": "AppendEntriesReply", "success": True}),
+            "has no field matchIndex",
+        ),
+        ({}, lambda it: it.apply({"op": 1}, 1), "which is no text"),
+        ({}, lambda it: it.save_state(), "switch off the library's own schedule"),
+        ({}, lambda it: it.load_state(None), "the argument of load_state() is None"),
+        ({}, observed.Adapter.heartbeat_timeout, "no function heartbeat_timeout(self)"),
+    ],
+)
 def test_a_broken_rule_is_a_mistake_of_the_adapter(boot, changes, script, says):
     assert says in mistake_of(boot().ask(script=script or (lambda it: None), **changes))
 
 
-@pytest.mark.parametrize(("script", "says"), [
-    (lambda it: [it.apply("3 x"), compact(it)],
-     "asked for index 2, but save_state() is called after the command at 3"),
-    (lambda it: setattr(it, "snap", observed.Snapshot(3, 1, it.save_state())),
-     "a snapshot at 3@1, but its state was saved for 2@1"),
-])
+@pytest.mark.parametrize(
+    ("script", "says"),
+    [
+        (
+            lambda it: [it.apply("3 x"), compact(it)],
+            "asked for index 2, but save_state() is called after the command at 3",
+        ),
+        (
+            lambda it: setattr(it, "snap", observed.Snapshot(3, 1, it.save_state())),
+            "a snapshot at 3@1, but its state was saved for 2@1",
+        ),
+    ],
+)
 def test_a_wrong_snapshot_is_a_mistake_of_the_adapter(boot, script, says):
     node = boot()
     applied_two(node)
     assert says in mistake_of(node.ask("snapshot", script, ASKED))
 
 
-@pytest.mark.parametrize(("lost", "says"), [
-    ({"term": 0}, "term 2 and a vote for n2"), ({"vote": None}, "term 2 and a vote for n2"),
-    ({"log": []}, "the entry 3@2"), ({"snapshot": None}, "a snapshot at 2@1"),
-])
+@pytest.mark.parametrize(
+    ("lost", "says"),
+    [
+        ({"term": 0}, "term 2 and a vote for n2"),
+        ({"vote": None}, "term 2 and a vote for n2"),
+        ({"log": []}, "the entry 3@2"),
+        ({"snapshot": None}, "a snapshot at 2@1"),
+    ],
+)
 def test_a_disk_that_is_not_loaded_is_named_without_blaming_the_adapter(boot, lost, says):
     class Forgets(Puppet):
         def start(self, node, disk):
@@ -462,13 +563,16 @@ def test_a_disk_that_is_not_loaded_is_named_without_blaming_the_adapter(boot, lo
     assert not node.started.get("mistake")
 
 
-@pytest.mark.parametrize(("changes", "script", "says"), [
-    ({"commit": -1}, None, "is -1, but must be a whole number from 0 on; if the log begins at"),
-    ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
-    ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),
-    ({}, lambda it: it.apply("1 x"), "storage() has never shown it"),
-    ({}, lambda it: it.send(None, "hello"), "send() gets no receiver"),
-])
+@pytest.mark.parametrize(
+    ("changes", "script", "says"),
+    [
+        ({"commit": -1}, None, "is -1, but must be a whole number from 0 on; if the log begins at"),
+        ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
+        ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),
+        ({}, lambda it: it.apply("1 x"), "storage() has never shown it"),
+        ({}, lambda it: it.send(None, "hello"), "send() gets no receiver"),
+    ],
+)
 def test_what_a_library_may_really_have_fails_without_blame(boot, changes, script, says):
     answer = boot().ask(script=script or (lambda it: None), **changes)
     assert says in answer["failed"] and "mistake" not in answer
@@ -477,8 +581,9 @@ def test_what_a_library_may_really_have_fails_without_blame(boot, changes, scrip
 def test_a_snapshot_that_vanishes_fails_without_blame(boot):
     node = boot()
     applied_two(node)
-    answer = node.ask("snapshot",
-                      lambda it: [compact(it), it.send("n2", ""), setattr(it, "snap", None)], ASKED)
+    answer = node.ask(
+        "snapshot", lambda it: [compact(it), it.send("n2", ""), setattr(it, "snap", None)], ASKED
+    )
     assert "no longer shows the snapshot" in answer["failed"] and "mistake" not in answer
 
 

@@ -58,8 +58,6 @@ type listedFile struct {
 	syntax     *ast.File
 	role       role
 	owner      string // describes its package for people
-
-	asksForErrors bool // see storage_errors.go
 }
 
 // AddPoints gives points to the library. args are those of `go build`, and -test for a test binary.
@@ -79,9 +77,6 @@ func (o *Overlay) AddPoints(args ...string) error {
 			insertions = o.Points(file.owner, file.path, file.text)
 		case inAdapter:
 			insertions = o.AdapterMarks(file.path, file.text)
-			if file.asksForErrors {
-				insertions = append(insertions, errorsMark(file.text))
-			}
 		}
 		if insertions != nil {
 			err = cmp.Or(err, o.Add(file.path, inserted(file.text, insertions)))
@@ -135,7 +130,6 @@ func (o *Overlay) filesWithRoles(packages []listedPackage) (all []*listedFile) {
 	}
 	for i, p := range packages {
 		findAdapter(files[i])
-		findStoreThatAsks(files[i])
 		owner := describePackage(p.ImportPath, files[i])
 		for _, file := range files[i] {
 			if file.role != inAdapter && isLibrary[p.Module.Path] {
