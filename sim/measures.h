@@ -98,6 +98,8 @@ typedef struct sim_load_total {
     sim_gap longest;
     const char *client; /* of that gap */
     bool is_incomplete; /* some gap is */
+    bool is_on;         /* some load is */
+    bool is_untested;   /* such a load has had no success since the last fault or repair */
 } sim_load_total;
 
 void sim_measure(sim *t);

@@ -151,6 +151,7 @@ static inline bool lang_optional(lang_parser *p, uint32_t first)
 /* ---- selectors.c: nodes and links -------------------------------------------------- */
 
 sim_id lang_node_of(const lang_parser *p, const lang_token *t); /* 0: no name of a node */
+const char *lang_join_nodes(const lang_parser *p, sim_set nodes); /* "n1 n2" */
 bool lang_starts_nodes(const lang_parser *p);           /* the next word is one for nodes */
 bool lang_looks_like_node(const lang_token *t);         /* n7 */
 /* Whether an earlier `request` has this client, and no node or group has its name. */

@@ -48,6 +48,8 @@ typedef struct scenario_source {
     uint64_t (*unapplied)(void *self, sim_id node);
     /* Optional: as sim_discarded_by(), for `has`. */
     uint64_t (*discarded_by)(void *self, sim_id node, uint64_t index);
+    /* Optional: whether any message can get through.  Without it, `leader` needs no quorum. */
+    bool (*is_linked)(void *self, sim_id from, sim_id to);
 } scenario_source;
 
 /* What a query is about.  Everything that it points to must outlive the query. */

@@ -97,8 +97,9 @@ static bool read_edited(void *self, const char *from, const char *path, const ch
 
 typedef enum purpose { FOR_ONE_LINE, FOR_WHOLE_RUN, FOR_PARTS } purpose;
 
-static scenario *parse_edited(const scenario *s, const scenario_edit *edits, size_t n,
-                              const sim_engine *engine, purpose what_for)
+static scenario *parse_edited(const scenario *s, const char *combination,
+                              const scenario_edit *edits, size_t n, const sim_engine *engine,
+                              purpose what_for)
 {
     const bool reports_parts = what_for == FOR_PARTS;
     assert(engine && (edits || !n));
@@ -114,8 +115,10 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
     p->s->config.engine = engine;
     p->is_edited = true;
     p->s->is_edited = what_for != FOR_WHOLE_RUN;
+    p->s->is_stored = s->is_stored;
+    p->s->runs_as_written |= s->runs_as_written && !s->tolerant; /* an edit may remove that */
     p->reports_parts = reports_parts;
-    scenario *edited = lang_parse_all(p, s->combination);
+    scenario *edited = lang_parse_all(p, combination);
     if (mistakes.errors && !reports_parts) {
         scenario_free(edited);
         edited = NULL;
@@ -129,18 +132,23 @@ static scenario *parse_edited(const scenario *s, const scenario_edit *edits, siz
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine)
 {
-    return parse_edited(s, edits, n, engine, FOR_ONE_LINE);
+    return parse_edited(s, s->combination, edits, n, engine, FOR_ONE_LINE);
 }
 
 scenario *scenario_edited_strictly(const scenario *s, const scenario_edit *edits, size_t n,
                                    const sim_engine *engine)
 {
-    return parse_edited(s, edits, n, engine, FOR_WHOLE_RUN);
+    return parse_edited(s, s->combination, edits, n, engine, FOR_WHOLE_RUN);
 }
 
 scenario *lang_parse_with_parts(const scenario *s)
 {
-    return parse_edited(s, NULL, 0, s->config.engine, FOR_PARTS);
+    return parse_edited(s, s->combination, NULL, 0, s->config.engine, FOR_PARTS);
+}
+
+scenario *lang_parse_other_combination(const scenario *s, const char *name)
+{
+    return parse_edited(s, name, NULL, 0, s->config.engine, FOR_WHOLE_RUN);
 }
 
 void scenario_judge_lost_writes(scenario *edited)

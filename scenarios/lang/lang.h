@@ -205,6 +205,9 @@ typedef struct lang_predicate {
     lang_nodes excluded;   /* leader: the nodes after `other than` */
     bool given;            /* an optional part was there */
     bool is_share;         /* the number is in millionths */
+    /* Of the cluster or a request.  wanted: neither `not` nor `never` stands before it.
+     * awaited: it is wanted by a line that waits for it. */
+    bool is_wanted, is_awaited;
     uint8_t status;        /* of a request: sim_status, or LANG_REFUSED */
     uint32_t request;      /* its place in the scenario's request names */
     uint32_t followed;     /* committed, has: its place in the scenario's `followed` */
@@ -219,6 +222,11 @@ typedef struct lang_atom {
     const char *text;            /* as written, without `not` */
     const char *predicates_text; /* the same without its nodes */
     bool negated, of_nodes;
+    /* Without its `not`, one of its nodes is enough.  That is so after `any`, and in a denial:
+     * `not n2 n3 leader` and `never n2 n3 leader` both mean that neither leads. */
+    bool needs_one, says_any;
+    bool is_in_never;
+    bool counts_candidates; /* among its `followers` */
     bool after_or; /* it begins another alternative */
     lang_nodes nodes;
     const lang_predicate *predicates; /* one, unless of nodes */
@@ -273,6 +281,7 @@ typedef struct lang_step {
     const lang_frame *frame;
     uint32_t section;    /* 0-based */
     uint32_t trace_line; /* the line that the trace names: of the scenario's own file */
+    bool precedes_wait;  /* only requests and remarks stand before the next wait */
 } lang_step;
 
 /* An `option` line that names nodes. */
@@ -348,17 +357,25 @@ struct scenario {
     size_t bugs_n, bugs_capacity;
     sim_text setup; /* the set-up commands, one per line, with variables replaced */
     /* It is a rerun with edits, which asks about some line.  So what only the end shows, a lost
-     * write or a fault that never struck, does not fail it. */
+     * write or an idle line, does not fail it. */
     bool is_edited;
     bool judges_lost_writes; /* although it is edited */
     bool tolerant;  /* impossible commands are skipped */
+    /* It is a finding, or a text that a trace has stored or Wavetank has made.  Its author
+     * cannot repair a line, so none is refused or fails for want of an effect. */
+    bool is_stored;
+    /* No change is sent again and no write waits, so a finding takes the course that it was
+     * found with.  `ok` and `refused` then go by the status alone. */
+    bool runs_as_written;
+    bool asks_latencies; /* of named requests */
     sim_config config;
     sim_id elected; /* preset elected; 0: none */
     lang_place elected_at;
     const lang_line *setup_last; /* the last line that set something up */
     lang_let lets[LANG_LETS_MAX];
     uint32_t lets_n;
-    const lang_line *reconnect_line; /* that sets `reconnect_after`, or NULL */
+    const lang_line *engine_line;               /* or NULL */
+    const lang_line *term_lines[SIM_NODES_MAX]; /* the `preset term` of each node, or NULL */
     const lang_line *build_line;     /* the first that sets `build` for any node, or NULL */
     uint32_t option_at[64]; /* the line that sets each row of sim_option_table, or 0 */
     struct lang_option_line *option_lines; /* those that name nodes, in their order */
@@ -378,12 +395,6 @@ enum { LANG_FILES_MAX = SCENARIO_INCLUDE_DEPTH_MAX * 4 };
 typedef struct lang_parser lang_parser;
 typedef struct lang_run lang_run;
 struct lang_parts;
-
-/* A one-time fault that never struck. */
-typedef struct lang_miss {
-    const lang_step *step;
-    const char *text, *hint;
-} lang_miss;
 
 typedef enum lang_phase {
     LANG_ACT,      /* becomes a step; conditions belong to steps */
@@ -412,9 +423,8 @@ typedef struct lang_ops {
     const lang_marker *markers; /* or NULL */
     scenario_step_kind step;    /* for stepper.h; parse may say more */
     uint32_t details;           /* SIM_DETAIL_ bits that its outcome depends on; the same */
-    /* Of a fault that strikes once, at some later time.  At the end of the run: whether one of
-     * the command's lines never has. */
-    bool (*find_miss)(lang_run *r, lang_miss *out);
+    /* Optional, before run: says what the step is to bring about (effects/effects.h). */
+    void (*watch)(lang_run *r, const lang_args *a);
     bool fires_timer;           /* of its node */
     /* Commands.  parse is false when it reported a mistake.  run is false when the step cannot
      * do what it says; why stands in the run then. */
@@ -432,6 +442,7 @@ typedef struct lang_ops {
     uint32_t reads;                                   /* SIM_STATE_ bits */
     bool (*available)(const scenario_source *source); /* NULL: with every source */
     bool repeatable; /* it may be said several times of the same nodes */
+    bool is_volatile; /* a crashed node has no such value */
     /* Conditions on a node: said after NODES. */
     bool (*node_parse)(lang_parser *p, lang_predicate *out);
     bool (*node_holds)(lang_run *r, const lang_predicate *t, sim_id node);

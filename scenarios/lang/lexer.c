@@ -339,6 +339,21 @@ static void lex_long(lexer *x)
     x->tokens[x->n - 1].width = 3; /* its opening quotes */
 }
 
+/* Whether the `#7` before `after` belongs to a condition on messages, and is no remark on it. */
+static bool ends_message_condition(const lexer *x, const char *after)
+{
+    if (!is_in_condition(x) || x->diags->runs_as_written)
+        return false;
+    size_t i = x->n - 1;
+    while (i && !lang_has_word("message sent and or within", x->tokens[i].text))
+        i--;
+    if (!lang_has_word("message sent", x->tokens[i].text))
+        return false;
+    while (after < x->end && space_len(x, after))
+        after += space_len(x, after);
+    return i == x->n - 1 || after == x->end || *after == '#' || sim_starts_with(after, "within ");
+}
+
 /* `#7` names a message, after a command that takes one, or that one could think takes one;
  * elsewhere # starts a comment. */
 static bool starts_id(const lexer *x)
@@ -353,7 +368,7 @@ static bool starts_id(const lexer *x)
     for (size_t i = 0; i < sizeof takers / sizeof *takers; i++)
         if (!strcmp(x->tokens[0].text, takers[i]))
             return true;
-    return x->is_query;
+    return x->is_query || ends_message_condition(x, s);
 }
 
 static void lex_id(lexer *x)

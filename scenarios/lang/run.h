@@ -18,6 +18,13 @@ typedef struct lang_commit {
     uint64_t counts_from; /* the event of its commit, or of the loss that has brought it back */
 } lang_commit;
 
+/* When a named request was made, and when it has succeeded. */
+typedef struct lang_request_times {
+    uint64_t request; /* its number */
+    sim_us began, ended;
+    bool has_succeeded;
+} lang_request_times;
+
 /* A `preempt` with a place that was carried out. */
 typedef struct lang_preemption {
     const lang_step *step;
@@ -59,6 +66,8 @@ struct lang_run {
     uint64_t *counts;              /* by counter */
     size_t counters, counters_end; /* those of the section at hand */
     lang_commit *commits;          /* parallel to the scenario's `followed` */
+    lang_request_times *times;     /* by name; NULL unless the scenario asks for a latency */
+    uint64_t leaders_last;         /* its last index when the step began; UINT64_MAX: none led */
     bool has_accepted_loss;
     uint64_t observed_seq; /* of a scenario_query: its latest event */
     sim_text scratch;
@@ -69,6 +78,13 @@ struct lang_run {
     struct lang_hiding *hidings;       /* the `hide` lines so far, the newest first (hide.c) */
     sim_id drawn[SIM_SHAPE_NODES_MAX]; /* the order in which nodes get their places in a shape */
     sim_id places[SIM_SHAPE_NODES_MAX]; /* in the latest `cut SHAPE` */
+    struct lang_effects *effects; /* NULL until a line is watched (effects/effects.c) */
+    bool watches_effects;
+    const lang_step *last_opened;
+    sim_us step_began;
+    bool has_deferred_writes; /* see sim_writes_defer() */
+    sim_set faulty_disks;               /* since their last `disk … ok` */
+    sim_set parted[SIM_NODES_MAX + 1]; /* the links that a `partition` has cut, until healed */
     struct lang_laid_shape *laid_shapes; /* those that no `heal` has ended (cut_shape.c) */
 };
 
@@ -114,8 +130,6 @@ bool lang_step_open(lang_run *r, const lang_step *step);
 bool lang_step_close(lang_run *r, bool done);
 bool lang_step_run(lang_run *r, const lang_step *step);
 bool lang_set_failure_aside(lang_run *r);
-/* The first step of this command that a line of the trace stands for, or NULL. */
-const lang_step *lang_step_in_line(const scenario *s, const char *command, uint32_t line);
 
 /* ---- names.c ----------------------------------------------------------------------- */
 
@@ -137,6 +151,7 @@ bool lang_find(lang_run *r, const lang_args *a);
 bool lang_resolve_link(const lang_run *r, const lang_args *a, sim_set *from, sim_set *to,
                        const char **why);
 sim_set lang_members(const lang_run *r); /* as the leader knows them, or all nodes */
+sim_set lang_running_as(const lang_run *r, sim_role role); /* paused ones too */
 sim_set lang_followers(const lang_run *r);
 sim_id lang_leader(const lang_run *r);   /* of the highest term, not crashed; 0: none */
 

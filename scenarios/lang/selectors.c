@@ -62,6 +62,14 @@ bool lang_is_role_selector(const lang_token *t)
     return word_of(t) & (LANG_LEADER | LANG_FOLLOWERS);
 }
 
+const char *lang_join_nodes(const lang_parser *p, sim_set nodes)
+{
+    sim_text text = sim_text_of("");
+    for (sim_id id = 0; (id = sim_next(nodes, id));)
+        sim_text_format(&text, "%s%s", text.len ? " " : "", p->names[id]);
+    return sim_arena_keep(p->arena, &text);
+}
+
 bool lang_starts_nodes(const lang_parser *p)
 {
     return lang_is_nodes(p, lang_peek(p));
@@ -405,14 +413,19 @@ sim_id lang_leader(const lang_run *r)
     return leader;
 }
 
-sim_set lang_followers(const lang_run *r)
+sim_set lang_running_as(const lang_run *r, sim_role role)
 {
     sim_set set = 0;
     for (uint32_t i = 1; i <= r->s->config.nodes; i++)
         if (r->source->lifecycle(r->self, (sim_id)i) != SIM_CRASHED &&
-            lang_view(r, (sim_id)i)->role == SIM_FOLLOWER)
+            lang_view(r, (sim_id)i)->role == role)
             set |= sim_one((sim_id)i);
     return set;
+}
+
+sim_set lang_followers(const lang_run *r)
+{
+    return lang_running_as(r, SIM_FOLLOWER);
 }
 
 sim_set lang_members(const lang_run *r)

@@ -118,7 +118,13 @@ scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile
 {
     lang_run *r = lang_run_new(s, t, stop, out);
     r->tolerant |= tolerant;
+    r->watches_effects = !r->tolerant;
     return lang_run_setup(r) ? r : NULL;
+}
+
+void scenario_stepper_watch_effects(scenario_stepper *r)
+{
+    r->watches_effects = !r->s->tolerant;
 }
 
 void scenario_stepper_leave_open(scenario_stepper *r)
@@ -171,13 +177,15 @@ bool scenario_stepper_keep_going(scenario_stepper *r)
 
 uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
 {
-    uint64_t hash = r->skewed;
+    uint64_t hash = r->skewed ^ lang_effects_fingerprint(r);
     sim_fold(&hash, r->requests, r->s->names_n + 1);
     sim_fold(&hash, r->counts + r->counters, r->counters_end - r->counters);
     for (size_t i = r->counters; i < r->counters_end; i++)
         if (r->counts_by_node[i])
             sim_fold(&hash, r->counts_by_node[i], lang_counts_by_node_n(r, i));
     sim_fold(&hash, r->lets, r->s->lets_n);
+    for (size_t i = 0; r->times && i < r->s->names_n; i++)
+        SIM_FOLD(&hash, r->times[i].began, r->times[i].ended);
     SIM_FOLD(&hash, r->heartbeats, r->heartbeat_senders);
     for (size_t i = 0; i < r->s->followed_n; i++)
         SIM_FOLD(&hash, r->commits[i].request, r->commits[i].entry.index,

@@ -59,6 +59,8 @@ typedef struct lang_run scenario_stepper;
  * the run ends, *out has its result; the caller frees it. */
 scenario_stepper *scenario_stepper_new(const scenario *s, sim *t, const volatile bool *stop,
                                        bool tolerant, scenario_outcome *out);
+/* The outcome lists the idle lines (idle_lines.h), although the stepper was made tolerant. */
+void scenario_stepper_watch_effects(scenario_stepper *r);
 /* More lines may follow the last step; see scenario_overrides.is_head. */
 void scenario_stepper_leave_open(scenario_stepper *r);
 /* Lets `expect violation` ask this check, as scenario_overrides.last_check does in a run. */

@@ -45,14 +45,23 @@ sim_us sim_loads_due(const sim *t)
     return due > t->now ? due : t->now;
 }
 
-static void propose(sim *t, const sim_steady_client *c)
+void sim_load_ask(sim *t, sim_steady_client *c, uint64_t request, sim_id node, uint64_t cause)
+{
+    sim_input_request(t, request, node, cause);
+    if (c->was_accepted)
+        return;
+    const sim_status status = (sim_status)sim_request_record(t, request)->status;
+    c->was_accepted = status == SIM_STATUS_PENDING || status == SIM_STATUS_OK;
+}
+
+static void propose(sim *t, sim_steady_client *c)
 {
     const sim_id leader = c->load.nodes ? 0 : sim_newest_leader(t);
     const sim_set nodes = leader ? sim_one(leader) : c->load.nodes;
     for (sim_id id = 0; (id = sim_next(nodes, id)) && !t->violation.invariant;) {
         const uint64_t request =
             sim_request_new(t, SIM_REQUEST_COMMAND, NULL, c->load.text, c->load.len, NULL);
-        sim_input_request(t, request, id, c->cause);
+        sim_load_ask(t, c, request, id, c->cause);
     }
 }
 

@@ -137,8 +137,9 @@ static void attempt(sim *t, sim_trip *trip, sim_id server)
     travel(t, trip, SIM_TRIP_OUTWARD);
 }
 
-static void reach_server(sim *t, sim_trip *trip)
+static void reach_server(sim *t, sim_steady_client *c)
 {
+    sim_trip *trip = &c->trip;
     const sim_load *load = &trip->load;
     if (sim_node_at(t, trip->server)->lifecycle == SIM_CRASHED) {
         trip->outcome = SIM_CLIENT_DOWN;
@@ -157,7 +158,7 @@ static void reach_server(sim *t, sim_trip *trip)
         trip->request =
             sim_request_new(t, SIM_REQUEST_COMMAND, NULL, load->text, load->len, NULL);
     }
-    sim_input_request(t, trip->request, trip->server, trip->cause);
+    sim_load_ask(t, c, trip->request, trip->server, trip->cause);
 }
 
 /* ---- time -------------------------------------------------------------------------------- */
@@ -187,7 +188,7 @@ static void go_on(sim *t, sim_steady_client *c)
         else if (is_held(t, trip))
             trip->arrives = SIM_US_MAX;
         else if (trip->stage == SIM_TRIP_OUTWARD)
-            reach_server(t, trip);
+            reach_server(t, c);
         else if (sim_follows_redirect(t, trip->server, trip->leader, &trip->hops))
             attempt(t, trip, trip->leader);
         else

@@ -32,7 +32,11 @@ typedef struct sim_steady_client {
     sim_us due;
     sim_id server; /* at which a named load begins its next request; 0: it has had none */
     sim_trip trip;
+    bool was_accepted; /* some node has not refused a request at once */
 } sim_steady_client;
+
+/* Gives a request of the load to a node. */
+void sim_load_ask(sim *t, sim_steady_client *c, uint64_t request, sim_id node, uint64_t cause);
 
 /* An interval of a named load begins. */
 void sim_named_load_ask(sim *t, sim_steady_client *c);

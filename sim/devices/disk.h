@@ -102,6 +102,10 @@ typedef struct sim_disk {
         size_t capacity;
     } unsaved;
     uint64_t applied;      /* by its node at a stop or a backup; only a recovery asks for it */
+    /* For sim/effects.h. */
+    uint64_t failures, damage_found;
+    bool defers;       /* its writes stay pending, although time stands still */
+    uint64_t deferred; /* the last such write */
 } sim_disk;
 
 static inline uint64_t sim_disk_last(const sim_disk *d) /* the last index that is durable */

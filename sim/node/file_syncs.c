@@ -150,7 +150,8 @@ void sim_files_end_step(sim *t, sim_node *n, uint64_t cause)
     submit_syncs(t, n, cause);
     /* The disk acts at once if it is to fail and a pending sync has already returned.  So does
      * a busy one when no clock runs that would complete its syncs, unless it is held. */
-    if (sim_files_will_fail(n) || (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held))
+    if (sim_files_will_fail(n) ||
+        (sim_disk_busy(&n->disk) && !t->timed && !n->disk.held && !n->disk.defers))
         n->due |= SIM_DUE_DISK;
     /* The library saves a snapshot in its own files, so the taking ends as soon as no thread is
      * stopped or waits for the disk. */

@@ -245,7 +245,7 @@ uint64_t sim_request_new(sim *t, sim_request_kind kind, const sim_request_args *
                      .args = keep_args(texts, args),
                      .kind = (uint8_t)kind,
                      .status = SIM_STATUS_PENDING};
-    chunk_of(t, id)->named |= name != NULL || (t->hosted && kind == SIM_REQUEST_CHANGE);
+    chunk_of(t, id)->named |= name != NULL || kind == SIM_REQUEST_CHANGE;
     return id;
 }
 

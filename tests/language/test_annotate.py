@@ -54,13 +54,16 @@ def test_each_line_gets_its_effect(t):
     check((r.out, r.err) == (EXAMPLE, ""), r.story())
 
 
-@pytest.mark.parametrize(("old", "loss"), [
-    ("1@1 2@2 3@2", "; n3 loses 2@2 3@2"),
-    ("1@1 2@2", "; n3 loses 2@2"),
-    ("1@1 2@2 3@2 4@2 5@2", "; n3 loses 2@2 3@2 4@2 5@2"),
-    ("1@1 2@2 3@2 4@2 5@2 6@2", "; n3 loses 2@2 to 6@2"),
-    ("1@1", ""),
-])
+@pytest.mark.parametrize(
+    ("old", "loss"),
+    [
+        ("1@1 2@2 3@2", "; n3 loses 2@2 3@2"),
+        ("1@1 2@2", "; n3 loses 2@2"),
+        ("1@1 2@2 3@2 4@2 5@2", "; n3 loses 2@2 3@2 4@2 5@2"),
+        ("1@1 2@2 3@2 4@2 5@2 6@2", "; n3 loses 2@2 to 6@2"),
+        ("1@1", ""),
+    ],
+)
 def test_overwritten_entries_are_named(t, old, loss):
     text = f'cluster 3\npreset log n1 n2 "1@1 2@3"\npreset log n3 "{old}"\nelect n1\n'
     once = annotate(t, text)
@@ -127,6 +130,7 @@ isolate n3    # nothing changes
 
 def test_names_links_and_damage_are_shown(t):
     wanted = """cluster 3
+tolerant
 option n1 heartbeat 20ms
 elect n2                       # n2 leader T1 last 1@1 commit 1
 let old = leader               # old = n2
@@ -148,9 +152,11 @@ restart n1 with pre_vote on    # n1 option pre_vote on; n1 restarted follower T1
 
 def expect_effects(t, *rows):
     """Each row is a line or a block, with "; " between its lines, and then its effect."""
-    text = "cluster 5\n" + "".join(lines.replace("; ", "\n  ") + "\n" for lines, _ in rows)
+    text = "cluster 5\ntolerant\n" + "".join(
+        lines.replace("; ", "\n  ") + "\n" for lines, _ in rows
+    )
     found = annotate(t, text)
-    tops = [line for line in found.splitlines()[1:] if not line.startswith(" ")]
+    tops = [line for line in found.splitlines()[2:] if not line.startswith(" ")]
     for (lines, wanted), line in zip(rows, tops, strict=True):
         check(line.partition("    # ")[2] == wanted, (lines, line))
     check(annotate(t, found) == found, found)
@@ -167,14 +173,15 @@ def test_a_block_shows_the_final_settings_that_differ(t):
         ("repeat 1; link n1 -> n2 loss 50%; heal; end", "healed"),
         ("repeat 1; link n1 -> n2 loss 50%; heal; end", "nothing changes"),
         ("repeat 1; link n1 -> n2 loss 5%; heal; link n1 -> n2 loss 5%; end", "n1 -> n2 loss 5%"),
-        ("link n1 n3 -> n2 loss 5% latency 5s",
-         "n1 -> n2 latency 5s; n3 -> n2 loss 5% latency 5s"),
+        ("link n1 n3 -> n2 loss 5% latency 5s", "n1 -> n2 latency 5s; n3 -> n2 loss 5% latency 5s"),
         ("link n1 -> n2 latency 5s..5s", "nothing changes"),
         ("link n1 n2 n3 <-> n1 n2 n3 loss 1%", "n1 n2 n3 <-> n1 n2 n3 loss 1%"),
         ("for n in n1 n2 n3 n4; let x = $n; let y = n5; end", "x = n4; y = n5"),
         ("for n in n1 n4; let x = $n; end", "nothing changes"),
-        ("for n in n2 n3 n4 n5; hold n1 -> $n; skew $n +1ms; end",
-         "holding n1 -> n2 n3 n4 n5; n2 n3 n4 n5 clock set"),
+        (
+            "for n in n2 n3 n4 n5; hold n1 -> $n; skew $n +1ms; end",
+            "holding n1 -> n2 n3 n4 n5; n2 n3 n4 n5 clock set",
+        ),
         ("repeat 1; release n1 -> n2 n3; hold n1 -> n2; end", "released n1 -> n3"),
         ("repeat 1; fail app n1 n2; mend app n1; end", "n2 app fails"),
     )
@@ -188,8 +195,8 @@ def test_a_release_by_number_names_the_message_that_it_frees(t):
 def test_a_release_of_a_type_ends_only_the_narrower_holds_of_that_type(t):
     votes, appends = "n1 -> n2 RequestVote", "n1 -> n2 AppendEntries"
     block = f"repeat 1\nhold {votes}\nrelease {votes}\nrelease {appends}\nend\n"
-    found = annotate(t, f"cluster 3\nhold {appends} entries 1\n{block}")
-    assert found.splitlines()[2].endswith(f"# released {appends}")
+    found = annotate(t, f"cluster 3\ntolerant\nhold {appends} entries 1\n{block}")
+    assert found.splitlines()[3].endswith(f"# released {appends}")
 
 
 def test_cuts_and_heals_do_not_hide_other_faults(t):
@@ -208,10 +215,15 @@ def test_a_restart_shows_its_options_and_ends_a_refusal(t):
     up = "restarted follower T0 last 0@0"
     expect_effects(
         t,
-        ("repeat 1; timeout n3; drop all; crash n3; corrupt disk n3 vote; restart n3; "
-         "restart n3 wiped; end", f"n3 {up}; 4 lost"),
-        ("for n in n1 n2; restart $n with pre_vote on heartbeat 20ms; end",
-         f"n1 n2 option pre_vote on; n1 n2 option heartbeat 20ms; n1 n2 {up}"),
+        (
+            "repeat 1; timeout n3; drop all; crash n3; corrupt disk n3 vote; restart n3; "
+            "restart n3 wiped; end",
+            f"n3 {up}; 4 lost",
+        ),
+        (
+            "for n in n1 n2; restart $n with pre_vote on heartbeat 20ms; end",
+            f"n1 n2 option pre_vote on; n1 n2 option heartbeat 20ms; n1 n2 {up}",
+        ),
         ("for v in off on; restart n1 with pre_vote $v; end", f"n1 {up}"),
     )
 

@@ -16,13 +16,14 @@ from short_scripts import run
     ],
 )
 def test_a_second_annotation_changes_nothing(t, line):
-    once = run(t, f'cluster 3; elect n1; propose n1 "add 1"; {line}', "--annotate").expect(0).out
+    script = f'cluster 3; tolerant; elect n1; propose n1 "add 1"; {line}'
+    once = run(t, script, "--annotate").expect(0).out
     assert "#" in once.splitlines()[-1]
     assert t.wavetank("run", "--annotate", t.write("again.scenario", once)).expect(0).out == once
 
 
 def test_an_authors_comment_about_a_field_stays(t):
     comment = "# holding AppendEntries commit back"
-    run(t, f"cluster 3; hold AppendEntries commit 1     {comment}", "--annotate").expect(
+    run(t, f"cluster 3; tolerant; hold AppendEntries commit 1     {comment}", "--annotate").expect(
         0, out=comment
     )

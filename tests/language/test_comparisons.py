@@ -3,6 +3,7 @@
 import json
 import operator
 import random
+import re
 
 import pytest
 from random_scenarios import with_writes
@@ -34,7 +35,7 @@ HOLDING = [
     "n1.commit>=2 and n3.last<n1.last",
     "n1 term == n2 term",
     "others term == n1.term",
-    "all.term == leader.term",
+    "followers.term == leader.term",
     "n1.applied == n1.commit",
     "n1 commit > 1 commit < 3 commit != 0",
     "n1.last == 2@1 and n3.last != 2@1",
@@ -70,7 +71,8 @@ def test_each_form_holds_and_its_negation_does_not(t):
 @pytest.mark.parametrize("seed", range(6))
 def test_random_comparisons_agree_with_the_values(t, seed):
     dice, story = random.Random(seed), with_writes(seed).text()
-    values = [(node, field) for node in ("n1", "n2") for field in NUMBERS]
+    running = re.findall(r"^    (n\d) (?!crashed)", run(t, story + "show nodes\n").out, re.M)
+    values = [(node, field) for node in running[:2] for field in NUMBERS]
     run(t, story + "".join(f"expect {n} {f} at least 0\n" for n, f in values)).expect(0)
     actual = [int(e["actual"].split()[-1]) for e in expectations(t)[-len(values) :]]
     lines = []

@@ -79,6 +79,7 @@ SEQUELS = {
     r"disk \w+ error write": 'propose n1 "add 1"\nsettle\n',
     r"disk \w+ error read": "crash n2\nrestart n2\n",
     r"preempt \w+ at": "timeout n2\nsettle\n",
+    r"link .* latency|disk \w+ slow|drift|load": 'propose n1 "add 1"\nadvance 100ms\n',
 }
 
 

@@ -88,7 +88,7 @@ def test_a_deferred_finding_is_raised_at_the_line_and_judged_again_by_check(t):
 
 
 @pytest.mark.parametrize(
-    "line", ["expect n1 follower", "await n3 crashed within 10ms", "restart n1"]
+    "line", ["expect n1 follower", "await n3 crashed within 10ms", "resume n1"]
 )
 def test_the_report_of_a_later_failure_names_the_violation_first(t, line):
     out = run(t, STORY + line + "\n").expect(1, out=UNCHECKED, not_out="possibly unrelated").out

@@ -26,8 +26,8 @@ LINES = {
     "expect n1 state leader": "expect n1 leader",
     "expect n1 state 5": 'expect n1 state "5"',
     "expect n1 leader, n2 follower": "expect n1 leader and n2 follower",
-    "partition n1,n2 n3,n4": "partition n1 n2 | n3 n4",
-    "partition [n1, n2] [n3]": "partition n1 n2 | n3",
+    "partition n1,n2,n6 n3,n4,n5": "partition n1 n2 n6 | n3 n4 n5",
+    "partition [n1, n2, n4, n5] [n3, n6]": "partition n1 n2 n4 n5 | n3 n6",
     "isolate n1 from n2": "cut n1 <-> n2",
     "kill 2": "crash n2",
     "n2 crash": "crash n2",
@@ -39,7 +39,7 @@ LINES = {
     "propose n1 add 1": 'propose n1 "add 1"',
     "put k v": 'propose leader "put k v"',
     "drop heartbeats": "drop AppendEntries entries 0",
-    "start partition n1 | n2": "partition n1 | n2",
+    "start partition n1 | others": "partition n1 | others",
     "clear partition": "heal",
     "wait_for_commit w": "await w committed within 2s",
     "expect n1 and n2 followers": "expect n1 n2 follower",
@@ -149,7 +149,7 @@ def test_a_count_is_not_taken_for_a_missing_request(t: Case) -> None:
 def test_a_fault_without_a_message_points_to_the_link(t: Case, line: str, lasting: str) -> None:
     result = t.wavetank("run", t.write("x.scenario", f"cluster 3\n{line}\n")).expect(1)
     assert f"for all later ones, write, for instance: {lasting}\n" in result.out + result.err
-    t.wavetank("run", t.write("x.scenario", f"cluster 3\n{lasting}\n")).expect(0)
+    t.wavetank("run", t.write("x.scenario", f"cluster 3\n{lasting}\nadvance 1s\n")).expect(0)
 
 
 def test_an_engine_that_is_not_loaded_points_to_the_option(t: Case) -> None:
@@ -204,7 +204,7 @@ def test_a_request_that_is_called_learner_is_a_mistake(t: Case) -> None:
         ("wipe", "restart - ", "restart n1 wiped"),
         ("sleep", "advance - ", "advance 2s"),
         ("eventually", "await - ", "await leader within 2s"),
-        ("voters", "config - ", "expect n1 config n1 n2 n3"),
+        ("members", "config - ", "expect n1 config n1 n2 n3"),
         ("snapshot_threshold", "option snapshot_every - ", "option snapshot_every 100"),
     ],
 )
@@ -222,7 +222,7 @@ def test_help_for_a_subcommand_is_not_that_for_a_guess(t: Case) -> None:
         ("wip", "wipe", "restart n1 wiped"),
         ("loss", "loss", "link all <-> all loss 20%"),
         ("eventu", "eventually", "await leader within 2s"),
-        ("expect n1 voters", "voters", "config"),
+        ("expect n1 members", "members", "config"),
         ("option snapshot_thr", "snapshot_threshold", "snapshot_every"),
     ],
 )

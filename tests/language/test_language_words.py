@@ -14,10 +14,12 @@ def run(t, *lines):
 def test_a_new_command_is_still_free_as_a_name(t):
     for word in ("demote", "tolerant"):
         run(t, f"cluster {word} b c", f"elect {word}", f"expect {word} leader").expect(0)
-        run(t, "cluster 1", "elect n1", f'propose n1 "add 1" as {word}',
-            f"expect {word} ok").expect(0)
-        run(t, "cluster 3", f"define {word} n", "crash $n", "end", f"{word} n2",
-            "expect n2 crashed").expect(0)
+        run(
+            t, "cluster 1", "elect n1", f'propose n1 "add 1" as {word}', f"expect {word} ok"
+        ).expect(0)
+        run(
+            t, "cluster 3", f"define {word} n", "crash $n", "end", f"{word} n2", "expect n2 crashed"
+        ).expect(0)
 
 
 def test_preset_term_takes_several_nodes(t):
@@ -37,18 +39,35 @@ def test_not_can_follow_one_node(t):
 def test_slow_disks_elect_a_leader(t):
     for ms in (160, 200, 250):
         for seed in range(1, 6):
-            run(t, "cluster 3", f"seed {seed}", f"disk all slow {ms}ms",
-                "await leader within 60s").expect(0)
-    run(t, "cluster 3", "hold disk n1", "campaign n1", "campaign n1", "expect n1 term 2",
-        "crash n1", "restart n1", "pause n2 n3", "await n1 candidate within 1s").expect(0)
+            run(
+                t, "cluster 3", f"seed {seed}", f"disk all slow {ms}ms", "await leader within 60s"
+            ).expect(0)
+    run(
+        t,
+        "cluster 3",
+        "hold disk n1",
+        "campaign n1",
+        "campaign n1",
+        "expect n1 term 2",
+        "crash n1",
+        "restart n1",
+        "pause n2 n3",
+        "await n1 candidate within 1s",
+    ).expect(0)
 
 
 def test_an_impossible_value_is_one_mistake(t):
-    for event, hint in [("disk n1 op nonsense", "submitted"), ("disk op durabel", "'durable'"),
-                        ("snapshot op made", "taken"), ("crash how wiped", "torn"),
-                        ("send granted true", "yes or no"), ("commit to two", "whole number"),
-                        ("send prev x", "3@2|number"), ("send forged no", "leaves the field out"),
-                        ("violation invariant safety", "Election Safety")]:
+    for event, hint in [
+        ("disk n1 op nonsense", "submitted"),
+        ("disk op durabel", "'durable'"),
+        ("snapshot op made", "taken"),
+        ("crash how wiped", "torn"),
+        ("send granted true", "yes or no"),
+        ("commit to two", "whole number"),
+        ("send prev x", "3@2|number"),
+        ("send forged no", "leaves the field out"),
+        ("violation invariant safety", "Election Safety"),
+    ]:
         r = run(t, "cluster 3", "elect n1", "for i in 1 2", "expect no event " + event, "end")
         r.expect(2, err=["x.scenario:4:", "is never"])
         check(r.err.count("error:") == 1 and any(h in r.err for h in hint.split("|")), r.story())
@@ -58,10 +77,13 @@ def test_an_impossible_value_is_one_mistake(t):
 @pytest.mark.long
 def test_no_value_of_the_catalogue_gets_a_warning(t):
     t.wavetank("run", "-q", ROOT + "/scenarios")
-    seen = {f'expect event {e["kind"]} {field} "{e[field]}"'
-            for path in Path(t.path("out/json")).rglob("*.jsonl")
-            for e in map(json.loads, path.read_text().splitlines()[1:-1])
-            for field in ("op", "how", "what", "invariant", "granted", "prev") if field in e}
+    seen = {
+        f'expect event {e["kind"]} {field} "{e[field]}"'
+        for path in Path(t.path("out/json")).rglob("*.jsonl")
+        for e in map(json.loads, path.read_text().splitlines()[1:-1])
+        for field in ("op", "how", "what", "invariant", "granted", "prev")
+        if field in e
+    }
     check(len(seen) > 40, seen)
     t.write("x.scenario", "\n".join(["cluster 3", *seen]))
     t.wavetank("check", "x.scenario").expect(0, not_err="warning")
@@ -69,8 +91,16 @@ def test_no_value_of_the_catalogue_gets_a_warning(t):
 
 @pytest.mark.slow
 def test_released_words_for_disk_events_keep_their_meaning(t):
-    start = ["cluster 3", "preset elected n1", "hold disk n2", "hold persisted n1",
-             'propose n1 "add 1"', "release persisted n1", "release disk n2"]
+    start = [
+        "cluster 3",
+        "preset elected n1",
+        "hold disk n2",
+        "hold persisted n1",
+        'propose n1 "add 1"',
+        "settle",
+        "release persisted n1",
+        "release disk n2",
+    ]
     for word in ("told", "muted", "unmuted"):
         run(t, *start, f"expect no event disk n1 op {word}").expect(1, not_err="warning")
         run(t, *start, f"expect no event disk n2 op {word}").expect(0)

@@ -148,7 +148,7 @@ def test_new_words_are_still_names(t):
         run(
             t,
             f"cluster a {word} c; elect {word}; expect a {word} term 1 vote {word} and leader "
-            f"{word} and c config a {word} c; hold a -> c {word}",
+            f"{word} and c config a {word} c; hold a -> c {word}; timeout a",
         ).expect(0)
         run(
             t,

@@ -107,6 +107,7 @@ const scenario_command_info lang_clock_commands[] = {
                            .disturbances = LANG_DISTURBANCES(
                                {.line = "drift {NODE} 40%", .words = "NODE's clock runs fast"}),
                            .parse = parse_drift,
+                           .watch = lang_watch_drift,
                            .run = run_drift,
                            .fault = SIM_FAULT_CLOCK}},
     {0},

@@ -2,6 +2,7 @@
 #ifndef SCENARIOS_LANG_COMMANDS_COMMANDS_H
 #define SCENARIOS_LANG_COMMANDS_COMMANDS_H
 #include "scenarios/lang/conditions/conditions.h"
+#include "scenarios/lang/effects/effects.h"
 
 /* The groups, each a file: rows up to one without a name. */
 extern const scenario_command_info lang_describe_commands[], lang_setup_commands[],
@@ -31,11 +32,8 @@ void lang_distances_finish(lang_parser *p); /* the sides of `option A <-> B` get
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */
 void lang_warn_of_half_cut_links(lang_parser *p);
-void lang_warn_of_replaced_loads(lang_parser *p);
 void lang_warn_of_reset_latencies(lang_parser *p);
-/* A run can have other options than its file, so both the parser and the run call this. */
-void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
-                               scenario_diagnostics *out);
+void lang_check_overridden_axes(lang_parser *p);
 
 /* clients.c: reports what the application does not understand, unless that is expected. */
 void lang_check_commands(lang_parser *p);

@@ -1,7 +1,6 @@
 /* disks.c - the commands that complete, delay, fail and tear the writes of a disk. */
 #include "scenarios/lang/commands/commands.h"
 #include "sim/fingerprint.h"
-#include "sim/outstanding.h"
 
 static bool parse_sync(lang_parser *p, lang_args *out)
 {
@@ -78,13 +77,12 @@ static bool run_disk(lang_run *r, const lang_args *a)
     return true;
 }
 
-static bool find_missed_error(lang_run *r, lang_miss *out)
+static void watch_disk(lang_run *r, const lang_args *a)
 {
-    *out = (lang_miss){
-        .step = lang_step_in_line(r->s, "disk", sim_missed_error_line(r->t)),
-        .text = "this storage error never arrived",
-        .hint = "put this line before the write or read that is to fail, or add 'tolerant'"};
-    return out->step != NULL;
+    if (a->mode == DISK_ERROR)
+        lang_watch_disk_errors(r);
+    else
+        lang_watch_disk_mode(r, a);
 }
 
 static bool parse_torn(lang_parser *p, lang_args *out)
@@ -119,6 +117,7 @@ const scenario_command_info lang_disk_commands[] = {
          LANG_GUESSES({"process-append-thread fsync persist flush-disk", "sync {...n1}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REPAIR,
                               .parse = parse_sync,
+                              .watch = lang_watch_sync,
                               .each = sim_disk_sync,
                               .run = run_sync_n,
                               .depends_on_engine = true}},
@@ -128,11 +127,12 @@ const scenario_command_info lang_disk_commands[] = {
      .summary = "Makes disks fail, fill up, slow down, return errors, or work again.",
      .text = "A node whose write fails reports the failure and stops, because it must never "
              "acknowledge data that it cannot store. A full disk fails when entries are "
-             "appended. `slow` adds to the duration of every write while time runs. With "
+             "appended. `slow` adds to the duration of every write while time runs, also "
+             "to that of a `propose` before the wait. With "
              "`error`, the next N writes (one by default), or reads of the log or of a "
              "snapshot, return an error to the running library, and such a write stores "
-             "nothing. A restart keeps the remaining errors, and `ok` ends them. If none "
-             "of them ever arrives, the scenario fails. This needs an "
+             "nothing. A restart keeps the remaining errors, and `ok` ends them. "
+             "This needs an "
              "engine with the capability `storage_errors`. The built-in Raft stops at a failed "
              "write, and reads only when it starts.",
      .example = "cluster 3\n"
@@ -165,7 +165,7 @@ const scenario_command_info lang_disk_commands[] = {
                                                               .need = SIM_NEEDS_ASYNC_WRITES}),
                            .parse = parse_disk,
                            .run = run_disk,
-                           .find_miss = find_missed_error,
+                           .watch = watch_disk,
                            .depends_on_engine = true}},
     {.name = "torn",
      .forms = "torn crash NODES",

@@ -3,9 +3,6 @@
 #include "scenarios/lang/commands/commands.h"
 #include "sim/measures.h"
 
-#include <inttypes.h>
-#include <string.h>
-
 enum { DEFAULT_TIMEOUT_US = 1000 * 1000 };
 
 typedef struct load_args {
@@ -172,49 +169,6 @@ static bool run_load(lang_run *r, const lang_args *a)
     return true;
 }
 
-/* ---- warnings ---------------------------------------------------------------------------- */
-
-static const char *name_of(const lang_step *step)
-{
-    const load_args *args = step->args->own;
-    return args->load.name ? args->load.name : "";
-}
-
-void lang_warn_of_replaced_loads(lang_parser *p)
-{
-    const scenario *s = p->s;
-    const lang_step *fresh[SIM_NAMED_LOADS_MAX + 1]; /* no time has flowed since they began */
-    size_t n = 0;
-    for (size_t i = 0; (s->has_writer || s->has_reader) && i < s->steps_n; i++) {
-        const lang_step *step = &s->steps[i];
-        const bool is_load = step->what == lang_load_commands;
-        const bool is_off = is_load && !step->args->us;
-        const bool ends_all = is_off && !*name_of(step);
-        if (step->args->step == SCENARIO_STEP_FLOW || ends_all)
-            n = 0;
-        if (!is_load)
-            continue;
-        size_t at = 0;
-        while (at < n && strcmp(name_of(fresh[at]), name_of(step)) != 0)
-            at++;
-        if (is_off) {
-            if (at < n)
-                fresh[at] = fresh[--n];
-            continue;
-        }
-        if (at < n)
-            lang_warn_in_runs(
-                p->diags, lang_place_of(step->line, step->frame),
-                "to run both, give each its own name: load alice \"…\" every 10ms",
-                lang_format(p->arena,
-                            "this replaces the load of line %" PRIu32
-                            " before its first request",
-                            fresh[at]->trace_line));
-        n += at == n;
-        fresh[at] = step;
-    }
-}
-
 const scenario_command_info lang_load_commands[] = {
     {.name = "load",
      .forms =
@@ -259,6 +213,7 @@ const scenario_command_info lang_load_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_REQUEST,
                               .parse = parse_load,
                               .begin = begin_load,
+                              .watch = lang_watch_load,
                               .run = run_load}},
     {0},
 };

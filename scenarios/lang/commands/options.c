@@ -162,8 +162,6 @@ bool lang_parse_option(lang_parser *p, lang_args *out)
         return is_set_twice(p, &s, p->options_at[s.row]->number);
     p->options_at[s.row] = p->line;
     p->s->option_at[s.row] = lang_trace_line(p);
-    if (lang_is_word(s.name, "reconnect_after"))
-        p->s->reconnect_line = p->line;
     const bool valid = apply_setting(p, &s, &p->s->config.options);
     out->needs = sim_option_needs(&p->s->config.options, s.row);
     return valid;
@@ -176,24 +174,26 @@ bool scenario_uses_builds(const scenario *s)
 
 /* ---- options without an effect ---- */
 
-static uint32_t row_of(const char *name)
+void lang_check_overridden_axes(lang_parser *p)
 {
-    uint32_t row = 0;
-    while (strcmp(sim_option_table[row].name, name) != 0)
-        row++;
-    return row;
-}
-
-/* `with network messages tcp` compares the two on purpose. */
-void lang_warn_of_idle_options(const scenario *s, const sim_options *o,
-                               scenario_diagnostics *out)
-{
-    if (!o->reconnect_after || o->network == SIM_NETWORK_TCP ||
-        (s->axes_n && s->option_at[row_of("network")]))
-        return;
-    lang_warn(out, lang_place_of(s->reconnect_line ? s->reconnect_line : s->setup_last, NULL),
-              "add: option network tcp",
-              "the option reconnect_after has no effect without 'option network tcp'");
+    const scenario *s = p->s;
+    for (size_t i = 0; lang_is_strict(s) && i < s->axes_n; i++) {
+        sim_set overridden = 0;
+        uint32_t last = 0;
+        for (const lang_option_line *line = s->option_lines; line; line = line->next) {
+            if (strcmp(line->name, s->axes[i].name) == 0) {
+                overridden |= line->nodes;
+                last = line->trace_line;
+            }
+        }
+        if (s->axes[i].is_variable || overridden != sim_first_nodes(s->config.nodes))
+            continue;
+        lang_report_misleading(
+            p->diags, lang_place_of(s->axes[i].line, NULL),
+            lang_format(p->arena, "remove this line, or take a node out of line %u", last),
+            lang_format(p->arena, "this varies nothing, because each node has its own '%s'",
+                        s->axes[i].name));
+    }
 }
 
 /* ---- restart NODES with ---- */

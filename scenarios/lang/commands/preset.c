@@ -125,6 +125,7 @@ static bool parse_preset_term(lang_parser *p)
             return lang_mistake(p, first, NULL, "the term of '%s' is preset twice",
                                 p->names[id]);
         p->preset_terms |= sim_one(id);
+        p->s->term_lines[id - 1] = p->line;
         p->presets[id - 1].node = id;
         p->presets[id - 1].term = term;
         if (!term_is_valid(p, &p->tokens[p->n - 1], &p->presets[id - 1]))

@@ -30,14 +30,22 @@ static bool parse_show(lang_parser *p, lang_args *out)
     return lang_parse_done(p);
 }
 
+/* A crashed node has none. */
+static void put_commit(const lang_run *r, sim_id id, sim_text *out)
+{
+    if (sim_lifecycle_of(r->t, id) != SIM_CRASHED)
+        sim_text_format(out, " commit %" PRIu64, lang_view(r, id)->commit);
+}
+
 static void put_node(const lang_run *r, sim_id id, sim_text *out)
 {
     const sim_view *view = lang_view(r, id);
     const sim_lifecycle lifecycle = sim_lifecycle_of(r->t, id);
-    sim_text_format(out, "%s%s term %" PRIu64 " last %" PRIu64 "@%" PRIu64 " commit %" PRIu64,
+    sim_text_format(out, "%s%s term %" PRIu64 " last %" PRIu64 "@%" PRIu64,
                     lifecycle == SIM_PAUSED ? "paused " : "",
                     lifecycle == SIM_CRASHED ? "crashed" : sim_role_name(view->role),
-                    view->term, view->last.index, view->last.term, view->commit);
+                    view->term, view->last.index, view->last.term);
+    put_commit(r, id, out);
     if (sim_builds_of(
             sim_engine_of(r->t))) /* as a comment, so that the line stays a condition */
         sim_text_format(out, " # build %s",
@@ -51,7 +59,7 @@ static void put_log(const lang_run *r, sim_id id, sim_text *out)
         sim_text_format(out, "snapshot %" PRIu64 "@%" PRIu64 " ", view->snapshot.index,
                         view->snapshot.term);
     lang_put_log(r, id, out);
-    sim_text_format(out, " commit %" PRIu64, view->commit);
+    put_commit(r, id, out);
 }
 
 /* Outputs the line, and clears it.  Each line is a note, because pictures shorten long notes.

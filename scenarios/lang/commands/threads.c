@@ -35,22 +35,6 @@ static bool parse_preempt(lang_parser *p, lang_args *out)
            parse_place(p, at) && lang_parse_done(p);
 }
 
-static bool run_preempt(lang_run *r, const lang_args *a)
-{
-    const sim_place *at = a->own;
-    size_t before, after;
-    sim_preemptions(r->t, &before);
-    const bool done = sim_preempt(r->t, r->node, at, &r->error);
-    sim_preemptions(r->t, &after);
-    if (after > before && at->place) { /* most picks of a random run are never reached */
-        lang_preemption *asked = sim_arena_take(sim_memory(r->t), sizeof *asked);
-        *asked = (lang_preemption){.step = r->step, .at = before};
-        *(r->last_preemption ? &r->last_preemption->next : &r->preemptions) = asked;
-        r->last_preemption = asked;
-    }
-    return done;
-}
-
 const lang_step *lang_first_thread_step(const scenario *s)
 {
     for (const lang_step *step = s->steps; step && step < s->steps + s->steps_n; step++)
@@ -61,32 +45,61 @@ const lang_step *lang_first_thread_step(const scenario *s)
 
 /* ---- stops that never came --------------------------------------------------------- */
 
-/* False: a thread has stopped there. */
-static bool describe_miss(lang_run *r, const lang_preemption *asked, lang_miss *out)
+/* `at`: the step's place in sim_preemptions().  No text: a thread has stopped there. */
+static lang_miss describe_miss(lang_run *r, const lang_step *step, size_t at, sim_arena *arena)
 {
     size_t n;
-    const sim_preemption *p = &sim_preemptions(r->t, &n)[asked->at];
-    const sim_place *at = asked->step->args->own;
-    *out = (lang_miss){.step = asked->step};
-    if (p->state == SIM_PREEMPTION_NO_PLACE) {
-        out->text = lang_format(&r->out->arena, "there is no such place: %s", p->why);
-        out->hint = at->statement ? "nothing is stopped; a fix may have removed that statement"
-                                  : "nothing is stopped";
-    } else if (p->state == SIM_PREEMPTION_MISSED || p->state == SIM_PREEMPTION_ARMED) {
-        /* An engine does not report the threads that pass a place. */
-        out->text = lang_format(&r->out->arena, "no thread of %s stopped at %s",
-                                lang_name(r, p->node), at->place);
-        out->hint = "none got there, or only when it could not stop, as while it held a lock";
-    }
-    return out->text != NULL;
+    const sim_preemption *p = &sim_preemptions(r->t, &n)[at];
+    const sim_place *place = step->args->own;
+    if (p->state == SIM_PREEMPTION_NO_PLACE)
+        return (lang_miss){lang_format(arena, "there is no such place: %s", p->why),
+                           place->statement
+                               ? "nothing is stopped; a fix may have removed that statement"
+                               : "nothing is stopped"};
+    if (p->state != SIM_PREEMPTION_MISSED && p->state != SIM_PREEMPTION_ARMED)
+        return (lang_miss){0};
+    /* An engine does not report the threads that pass a place. */
+    return (lang_miss){
+        lang_format(arena, "no thread of %s stopped at %s", lang_name(r, p->node),
+                    place->place),
+        "none got there, or only when it could not stop, as while it held a lock"};
 }
 
-static bool find_missed_stop(lang_run *r, lang_miss *out)
+static lang_progress review_stop(lang_run *r, lang_watch *w)
 {
-    for (const lang_preemption *asked = r->preemptions; asked; asked = asked->next)
-        if (describe_miss(r, asked, out))
-            return true;
-    return false;
+    size_t n;
+    const sim_preemption_state state = sim_preemptions(r->t, &n)[w->mark].state;
+    if (state == SIM_PREEMPTION_ARMED)
+        return LANG_NOT_YET;
+    return state == SIM_PREEMPTION_STOPPED || state == SIM_PREEMPTION_ENDED ? LANG_ACTED
+                                                                            : LANG_OVER;
+}
+
+static lang_miss explain_stop(lang_run *r, const lang_watch *w)
+{
+    return describe_miss(r, w->step, (size_t)w->mark, &r->out->arena);
+}
+
+static bool run_preempt(lang_run *r, const lang_args *a)
+{
+    static const lang_effect stop = {.review = review_stop, .explain = explain_stop};
+    const sim_place *at = a->own;
+    size_t before, after;
+    sim_preemptions(r->t, &before);
+    const bool done = sim_preempt(r->t, r->node, at, &r->error);
+    const sim_preemption *all = sim_preemptions(r->t, &after);
+    if (after == before || !at->place) /* most picks of a random run are never reached */
+        return done;
+    lang_preemption *asked = sim_arena_take(sim_memory(r->t), sizeof *asked);
+    *asked = (lang_preemption){.step = r->step, .at = before};
+    *(r->last_preemption ? &r->last_preemption->next : &r->preemptions) = asked;
+    r->last_preemption = asked;
+    if (all[before].state == SIM_PREEMPTION_NO_PLACE)
+        lang_note_wrong_line(r, NULL, SCENARIO_IDLE_WRONG,
+                             describe_miss(r, r->step, before, sim_memory(r->t)));
+    else
+        lang_watch_effect(r, (lang_watch){.effect = &stop, .mark = before});
+    return done;
 }
 
 /* Under `tolerant`, or if the run has ended early, where a missed stop may be the reason. */
@@ -97,13 +110,14 @@ void lang_warn_of_places(lang_run *r)
     size_t n;
     const sim_preemption *all = sim_preemptions(r->t, &n);
     for (const lang_preemption *asked = r->preemptions; asked; asked = asked->next) {
-        lang_miss miss;
-        if (!describe_miss(r, asked, &miss))
+        const lang_miss miss = describe_miss(r, asked->step, asked->at, &r->out->arena);
+        if (!miss.text)
             continue;
         if (all[asked->at].state == SIM_PREEMPTION_NO_PLACE)
             r->out->missing_place = miss.text;
-        lang_warn_in_runs(&r->out->warnings, lang_place_of(miss.step->line, miss.step->frame),
-                          miss.hint, miss.text);
+        lang_warn_in_runs(&r->out->warnings,
+                          lang_place_of(asked->step->line, asked->step->frame), miss.hint,
+                          miss.text);
     }
 }
 
@@ -136,7 +150,6 @@ const scenario_command_info lang_thread_commands[] = {
                               .markers = LANG_MARKERS({"pick", SCENARIO_PICKS_PLACE, true}),
                               .parse = parse_preempt,
                               .run = run_preempt,
-                              .find_miss = find_missed_stop,
                               .depends_on_engine = true}},
     {.name = "proceed",
      .forms = "proceed NODE",

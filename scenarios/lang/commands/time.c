@@ -51,7 +51,7 @@ static bool run_never(lang_run *r, const lang_args *a)
     if (!came && r->error.no_progress)
         return false;
     const bool has_ended = sim_violation(r->t) || (r->stop && *r->stop);
-    if (!came && (has_ended || !r->s->asks_measures || !lang_may_hold(r, a->condition)))
+    if (!came && (has_ended || !lang_may_hold(r, a->condition)))
         return true;
     sim_text expected = {0}, actual = {0};
     lang_parts parts;
@@ -59,9 +59,12 @@ static bool run_never(lang_run *r, const lang_args *a)
     lang_tell_expectation(r, lang_format(&r->out->arena, "never %s", a->condition->text),
                           actual.at ? actual.at : "", false,
                           lang_deciding_parts(r, a->condition, &parts));
-    const char *why =
-        came ? lang_format(&r->out->arena, "it came to hold: %s", a->condition->text)
-             : lang_format(&r->out->arena, "it may still come to hold: %s", actual.at);
+    const char *why = lang_format(&r->out->arena, "it came to hold: %s", a->condition->text);
+    if (!came)
+        why = lang_format(&r->out->arena, "%s: %s",
+                          r->s->asks_measures ? "it may still come to hold"
+                                              : "it needs a value that is missing",
+                          actual.at);
     sim_text_free(&expected);
     sim_text_free(&actual);
     return lang_refuse(r, why);
@@ -114,8 +117,8 @@ const scenario_command_info lang_time_commands[] = {
     {.name = "never",
      .forms = "never CONDITION within DURATION",
      .summary = "Lets time run, and fails if the condition ever holds.",
-     .text = "The opposite of `await`. Use it to show that something does not happen, or that "
-             "a planted bug prevents progress.",
+     .text = "`never n2 n3 leader` fails as soon as one of them leads. `never not n2 n3 up` "
+             "means that both are always up.",
      .example = "cluster 3\n"
                 "crash n1 n2\n"
                 "never leader within 5s\n",

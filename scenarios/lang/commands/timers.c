@@ -17,7 +17,8 @@ const scenario_command_info lang_timer_commands[] = {
      .forms = "timeout NODE",
      .summary = "Moves the clock to a node's election deadline and fires only that timer.",
      .text = "This is the usual way to start an election at a chosen node. It fails for a node "
-             "without an election timer: a crashed node, or a leader. With `check_quorum`, a "
+             "without an election timer: a crashed node, or a leader; and for one that "
+             "ignores it, as a spare does. With `check_quorum`, a "
              "leader has this timer, and uses it to check that it has heard from a majority.",
      .example = "cluster 3\n"
                 "timeout n2\n"
@@ -30,6 +31,7 @@ const scenario_command_info lang_timer_commands[] = {
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
                               .fires_timer = true,
                               .parse = lang_parse_one,
+                              .watch = lang_watch_election,
                               .each = sim_timeout,
                               .depends_on_engine = true}},
     {.name = "heartbeat",
@@ -70,6 +72,7 @@ const scenario_command_info lang_timer_commands[] = {
                               .markers =
                                   LANG_MARKERS({"anyway", SCENARIO_ENDANGERS_LEASES, true}),
                               .parse = parse_campaign,
+                              .watch = lang_watch_election,
                               .each = sim_campaign,
                               .needs = SIM_NEEDS_CAMPAIGN,
                               .depends_on_engine = true}},

@@ -111,14 +111,31 @@ bool lang_operand_is(const lang_run *r, const lang_predicate *t, uint64_t actual
            lang_relation_holds(t->relation, actual, t->other_what->ops->value(r, other));
 }
 
+static bool is_crashed(const lang_run *r, sim_id node)
+{
+    return node && r->source->lifecycle(r->self, node) == SIM_CRASHED;
+}
+
+bool lang_lacks_value(const lang_run *r, const lang_predicate *t, sim_id node)
+{
+    if (t->what->ops->is_volatile && is_crashed(r, node))
+        return true;
+    return t->other_what && t->other_what->ops->is_volatile &&
+           is_crashed(r, lang_other_node(r, t));
+}
+
 bool lang_predicate_holds(lang_run *r, const lang_predicate *t, sim_id node)
 {
     const lang_ops *ops = t->what->ops;
+    if (lang_lacks_value(r, t, node))
+        return false;
     if (!ops->node_same)
         return ops->node_holds(r, t, node);
     const sim_id other = lang_other_node(r, t);
     if (t->other_what && !other)
         return false;
+    if (ops->reads & SIM_STATE_ROLE && (is_crashed(r, node) || is_crashed(r, other)))
+        return false; /* it follows no node, so not even `!=` holds */
     const bool is_same =
         other ? ops->node_same(r, t, node, other) : ops->node_holds(r, t, node);
     return is_same == (t->relation == LANG_EQUAL);
@@ -139,7 +156,15 @@ uint64_t lang_number_to_reach(const lang_run *r, const lang_predicate *t)
 
 /* ---- showing ----------------------------------------------------------------------------- */
 
-void lang_show_other_value(lang_run *r, const lang_predicate *t, sim_text *out)
+void lang_show_value(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
+{
+    if (t->what->ops->is_volatile && is_crashed(r, node))
+        sim_text_put(out, "crashed");
+    else
+        t->what->ops->node_actual(r, t, node, out);
+}
+
+void lang_show_other_value(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
     sim_set set = 0;
     const char *why = "";
@@ -151,5 +176,9 @@ void lang_show_other_value(lang_run *r, const lang_predicate *t, sim_text *out)
     }
     const sim_id other = sim_next(set, 0);
     sim_text_format(out, " and %s ", lang_name(r, other));
-    t->other_what->ops->node_actual(r, &(lang_predicate){.what = t->other_what}, other, out);
+    const lang_predicate mirrored = {.what = t->other_what,
+                                     .relation = t->relation,
+                                     .other_what = t->what,
+                                     .other.fixed = sim_one(node)};
+    lang_show_value(r, &mirrored, other, out);
 }

@@ -50,8 +50,10 @@ static bool no_condition(lang_parser *p, const lang_token *t)
         return lang_mistake(p, t, node_form,
                             "%s does not belong here", lang_q(p, t));
     p->condition = t->quoted ? NULL : lang_condition_named(t->text, t->len);
-    if (p->condition)
+    /* That of a site's clients is meant, which the guesses of `write_latency` know. */
+    if (p->condition && !lang_is_word(t, "latency"))
         return lang_mistake(p, t, lang_hint_forms(p), "%s is not said of nodes", lang_q(p, t));
+    p->condition = NULL;
     return lang_mistake(p, t,
                         lang_hint_nearest(p, t, names, n, "'wavetank help expect' lists them"),
                         "there is no condition %s on a node", lang_q(p, t));
@@ -91,12 +93,62 @@ static bool site_does_not_lead(lang_parser *p, const lang_token *t, sim_set site
         "'%s' is a site, and only one node can lead", name);
 }
 
+/* Appends the atom for each node by itself: " not n1 up or not n2 up". */
+static void put_for_each_node(const lang_parser *p, const char *before, const char *between,
+                              const lang_atom *a, sim_text *out)
+{
+    for (uint32_t id = 1; id <= p->s->config.nodes; id++)
+        sim_text_format(out, "%s %s%s %s", id > 1 ? between : "", before, p->names[id],
+                        a->predicates_text);
+}
+
+/* `not all up` can mean that none is up, or that one is not.  `first`: the word `all`. */
+static void refuse_denial_of_all(lang_parser *p, uint32_t first, const lang_atom *a)
+{
+    const char *head = lang_join(p->arena, p->tokens, first - a->negated);
+    const char *tail = lang_join(p->arena, p->tokens + p->at, p->n - p->at);
+    const char *blank = *tail ? " " : "";
+    const char *names = lang_join_nodes(p, sim_first_nodes(p->s->config.nodes));
+    sim_text hint = sim_text_formatted("for none of them, write: %s %s%s %s%s%s; ", head,
+                                       a->negated ? "not " : "", names, a->predicates_text,
+                                       blank, tail);
+    sim_text_format(&hint, "for not all at once: %s", head);
+    if (!a->negated)
+        put_for_each_node(p, "", " and", a, &hint);
+    else if (a->n == 1)
+        sim_text_format(&hint, " any %s not %s", names, a->predicates_text);
+    else
+        put_for_each_node(p, "not ", " or", a, &hint);
+    sim_text_format(&hint, "%s%s", blank, tail);
+    const lang_token *all = &p->tokens[first];
+    p->has_final_hint = true;
+    lang_report_misleading(
+        p->diags, (lang_place){p->line, all->column, all->width, p->frame},
+        sim_arena_keep(p->arena, &hint),
+        lang_format(p->arena, "'%s all' has two meanings", a->negated ? "not" : "never"));
+}
+
+/* A node or a request may be called `any`. */
+static bool next_is_any(const lang_parser *p)
+{
+    uint32_t request;
+    return lang_next_is(p, "any") && !lang_starts_nodes(p) && p->at + 1 < p->n &&
+           !lang_request_find(p, "any", &request) && lang_is_nodes(p, lang_peek(p) + 1) &&
+           !lang_is_word(lang_peek(p) + 1, "leader");
+}
+
 static bool parse_predicates(lang_parser *p, lang_atom *out)
 {
     lang_predicate predicates[PREDICATES_MAX];
     uint32_t n = 0;
+    out->says_any = next_is_any(p) && lang_take(p);
+    const uint32_t first = p->at;
     if (!lang_parse_subjects(p, &out->nodes))
         return false;
+    const bool is_denied = out->negated != out->is_in_never;
+    const bool denies_all = is_denied && out->nodes.words & LANG_ALL && !out->says_any;
+    out->needs_one = out->says_any || (is_denied && !denies_all);
+    out->counts_candidates = out->is_in_never || p->command->ops->role == SCENARIO_ROLE_EXPECT;
     const lang_token *negation = lang_next_is(p, "not") ? lang_take(p) : NULL;
     if (lang_at_end(p))
         return lang_mistake(p, lang_peek(p), node_form,
@@ -112,7 +164,7 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
                                 "'and' is missing before %s", lang_q(p, t));
         if (!is_node_condition(t))
             return no_condition(p, t);
-        if (out->nodes.sites && lang_is_word(t, "leader"))
+        if (out->nodes.sites && !out->needs_one && lang_is_word(t, "leader"))
             return site_does_not_lead(p, t, out->nodes.sites);
         const scenario_command_info *what = lang_condition_named(t->text, t->len);
         for (uint32_t i = 0; i < n; i++)
@@ -133,12 +185,20 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
     out->n = n;
     out->of_nodes = true;
     out->predicates_text = lang_join(p->arena, p->tokens + from, p->at - from);
-    if (!negation)
+    if (!negation) {
+        if (denies_all && !p->s->is_stored)
+            refuse_denial_of_all(p, first, out);
         return true;
-    if (out->negated || n > 1 || out->nodes.words & LANG_LEADER || !lang_is_one(p, out->nodes))
+    }
+    const bool is_clear =
+        out->says_any || (lang_is_one(p, out->nodes) && !(out->nodes.words & LANG_LEADER));
+    if (out->negated || n > 1 || !is_clear)
         return misplaced_not(p, negation);
     out->negated = true;
-    out->text = lang_format(p->arena, "%s %s", negation[-1].text, out->predicates_text);
+    out->needs_one = out->says_any = false; /* `any n1 n2 not up`: not both are up */
+    out->text = lang_format(p->arena, "%s %s",
+                            lang_join(p->arena, p->tokens + first, from - 1 - first),
+                            out->predicates_text);
     return true;
 }
 
@@ -147,6 +207,8 @@ static bool parse_of_cluster(lang_parser *p, const scenario_command_info *what, 
 {
     lang_predicate *term = sim_arena_take(p->arena, sizeof *term);
     *term = (lang_predicate){.what = what, .request = request};
+    term->is_wanted = !out->negated && !out->is_in_never;
+    term->is_awaited = term->is_wanted && p->command->ops->role != SCENARIO_ROLE_EXPECT;
     out->predicates = term;
     out->n = 1;
     p->condition = what;
@@ -185,7 +247,8 @@ static bool is_status(const lang_token *t)
     for (uint32_t i = 0; i < SIM_STATUS_COUNT; i++)
         if (lang_is_word(t, sim_status_name((sim_status)i)))
             return true;
-    return lang_is_word(t, "refused") || lang_is_word(t, "committed");
+    return lang_is_word(t, "refused") || lang_is_word(t, "committed") ||
+           lang_is_word(t, "latency");
 }
 
 /* `ok` or `not ok` */
@@ -296,10 +359,11 @@ static bool parse_of_request(lang_parser *p, lang_atom *out, uint32_t request)
     if (is_denied && out->negated)
         return lang_mistake(p, name + 1, "leave out both", "'not' stands here twice");
     const uint32_t from = p->at;
-    const char *row = lang_take_if(p, "committed") ? "committed" : "pending";
+    const bool has_own_row = lang_next_is(p, "committed") || lang_next_is(p, "latency");
+    const char *row = has_own_row ? lang_take(p)->text : "pending";
+    out->negated |= is_denied;
     if (!parse_of_cluster(p, lang_condition_named(row, strlen(row)), out, request))
         return false;
-    out->negated |= is_denied;
     if (is_denied)
         out->text = lang_format(p->arena, "%s %s", name->text,
                                 lang_join(p->arena, p->tokens + from, p->at - from));
@@ -321,7 +385,7 @@ static bool parse_subject(lang_parser *p, lang_atom *out)
         p->at++;
         return parse_of_cluster(p, lang_condition_named("applied", 7), out, 0);
     }
-    if (lang_starts_nodes(p))
+    if (lang_starts_nodes(p) || next_is_any(p))
         return parse_predicates(p, out);
     lang_take(p);
     const scenario_command_info *what =
@@ -344,7 +408,7 @@ static bool no_fits(const lang_parser *p)
 
 static bool parse_atom(lang_parser *p, lang_atom *out)
 {
-    *out = (lang_atom){0};
+    *out = (lang_atom){.is_in_never = strcmp(p->command->name, "never") == 0};
     out->negated = lang_take_if(p, "not");
     uint32_t from = p->at;
     if (lang_take_if(p, "no")) {
@@ -448,6 +512,20 @@ static sim_set compared_nodes(const lang_run *r, const lang_atom *a)
     return nodes;
 }
 
+/* A follower that begins to campaign must not escape a line about the `followers`. */
+static bool find_subjects(const lang_run *r, const lang_atom *a, lang_nodes nodes, sim_set named,
+                          sim_set *out, const char **why)
+{
+    sim_set candidates = 0;
+    if (a->counts_candidates && nodes.words & LANG_FOLLOWERS)
+        candidates = lang_running_as(r, SIM_CANDIDATE) | lang_running_as(r, SIM_PRE_CANDIDATE);
+    if (candidates) {
+        nodes.fixed |= candidates | lang_followers(r);
+        nodes.words &= (uint8_t)~LANG_FOLLOWERS;
+    }
+    return lang_resolve(r, nodes, named, out, why);
+}
+
 /* All nodes that an alternative names itself, for `others`. */
 static sim_set named_nodes(const lang_run *r, const lang_condition *c)
 {
@@ -456,36 +534,53 @@ static sim_set named_nodes(const lang_run *r, const lang_condition *c)
         lang_nodes own = c->atoms[i].nodes;
         sim_set set = 0;
         own.words &= (uint8_t)~LANG_OTHERS;
-        if ((own.fixed || own.words) && lang_resolve(r, own, 0, &set, NULL))
+        if ((own.fixed || own.words) && find_subjects(r, &c->atoms[i], own, 0, &set, NULL))
             named |= set;
         named |= compared_nodes(r, &c->atoms[i]);
     }
     return named;
 }
 
-static bool node_holds(lang_run *r, const lang_atom *a, sim_id node)
+/* Without a value, neither a condition nor its negation holds. */
+typedef enum truth { IS_FALSE, IS_TRUE, HAS_NO_VALUE } truth;
+
+static truth truth_of_node(lang_run *r, const lang_atom *a, sim_id node)
 {
-    for (uint32_t i = 0; i < a->n; i++)
-        if (!lang_predicate_holds(r, &a->predicates[i], node))
-            return false;
-    return true;
+    truth result = IS_TRUE;
+    for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++) {
+        if (lang_lacks_value(r, t, node))
+            result = HAS_NO_VALUE;
+        else if (!a->is_in_never && t->other_what && !lang_other_node(r, t))
+            result = HAS_NO_VALUE;
+        else if (!lang_predicate_holds(r, t, node))
+            return IS_FALSE;
+    }
+    return result;
 }
 
-/* Without its `not`.  *failing is the node at fault; 0 when there is none. */
-static bool atom_is(lang_run *r, const lang_atom *a, sim_set named, sim_id *failing)
+/* Without its `not`.  *decider is the one node that decides it, or 0 if all of them do.
+ * `never leader term 2` asks nothing while there is no leader. */
+static truth truth_of_atom(lang_run *r, const lang_atom *a, sim_set named, sim_id *decider)
 {
     sim_set set = 0;
-    *failing = 0;
+    *decider = 0;
     if (!a->of_nodes)
-        return a->predicates[0].what->ops->cluster_holds(r, &a->predicates[0]);
-    if (!lang_resolve(r, a->nodes, named, &set, NULL))
-        return false;
-    for (sim_id id = 0; (id = sim_next(set, id));)
-        if (!node_holds(r, a, id)) {
-            *failing = id;
-            return false;
+        return a->predicates->what->ops->cluster_holds(r, a->predicates) ? IS_TRUE : IS_FALSE;
+    if (!find_subjects(r, a, a->nodes, named, &set, NULL))
+        return a->is_in_never ? IS_FALSE : HAS_NO_VALUE;
+    const truth decisive = a->needs_one ? IS_TRUE : IS_FALSE;
+    for (sim_id id = 0; (id = sim_next(set, id));) {
+        const truth found = truth_of_node(r, a, id);
+        if (found == decisive) {
+            *decider = id;
+            return found;
         }
-    return true;
+        if (found == HAS_NO_VALUE && !*decider)
+            *decider = id;
+    }
+    if (*decider)
+        return HAS_NO_VALUE;
+    return a->needs_one ? IS_FALSE : IS_TRUE;
 }
 
 static uint32_t atom_reads(const lang_atom *a)
@@ -513,7 +608,7 @@ static sim_set unknown_nodes(lang_run *r, const lang_atom *a, sim_set named)
     const uint32_t reads = atom_reads(a);
     sim_set set = sim_first_nodes(r->s->config.nodes), unknown = 0;
     if (a->of_nodes)
-        lang_resolve(r, a->nodes, named, &set, NULL);
+        find_subjects(r, a, a->nodes, named, &set, NULL);
     else if (reads & (SIM_STATE_ROLE | SIM_STATE_COMMIT) && t->what->ops->cluster_holds(r, t))
         return 0; /* one node proves that there is a leader or a commit */
     set |= compared_nodes(r, a);
@@ -543,10 +638,10 @@ static bool is_open(lang_run *r, const lang_atom *a)
 static const lang_atom *first_failing(lang_run *r, const lang_condition *part)
 {
     const sim_set named = named_nodes(r, part);
-    sim_id failing;
+    sim_id decider;
     for (const lang_atom *a = part->atoms; a < part->atoms + part->n; a++)
         if (unknown_nodes(r, a, named) || is_open(r, a) ||
-            atom_is(r, a, named, &failing) == a->negated)
+            truth_of_atom(r, a, named, &decider) != (a->negated ? IS_FALSE : IS_TRUE))
             return a;
     return NULL;
 }
@@ -580,9 +675,10 @@ bool lang_may_hold(lang_run *r, const lang_condition *c)
     for (lang_condition part = {0}; next_alternative(c, &part);) {
         const sim_set named = named_nodes(r, &part);
         bool is_refuted = false;
-        sim_id failing;
+        sim_id decider;
         for (const lang_atom *a = part.atoms; a < part.atoms + part.n; a++)
-            is_refuted |= !is_open(r, a) && atom_is(r, a, named, &failing) == a->negated;
+            is_refuted |= !is_open(r, a) && truth_of_atom(r, a, named, &decider) ==
+                                                (a->negated ? IS_TRUE : IS_FALSE);
         if (!is_refuted)
             return true;
     }
@@ -603,7 +699,7 @@ static void show_node(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
     for (uint32_t i = 0; i < a->n; i++) {
         sim_text_char(out, ' ');
         size_t start = out->len;
-        a->predicates[i].what->ops->node_actual(r, &a->predicates[i], node, out);
+        lang_show_value(r, &a->predicates[i], node, out);
         /* "crashed" instead of a role and of whom it follows: once is enough */
         if (len && out->len - start == len && !memcmp(out->at + last, out->at + start, len)) {
             out->len = start - 1;
@@ -615,14 +711,14 @@ static void show_node(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
     }
     lang_add_follows(r, a, node, out);
     for (uint32_t i = 0; i < a->n; i++)
-        lang_show_other_value(r, &a->predicates[i], out);
+        lang_show_other_value(r, &a->predicates[i], node, out);
 }
 
 static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *expected,
                       sim_text *actual)
 {
-    sim_id failing;
-    bool is = atom_is(r, a, named, &failing);
+    sim_id decider;
+    const truth found = truth_of_atom(r, a, named, &decider);
     if (a->negated)
         sim_text_put(expected, strncmp(a->text, "no ", 3) ? "not " : "");
     if (unknown_nodes(r, a, named)) {
@@ -638,20 +734,32 @@ static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *
     }
     sim_set set = 0;
     const char *why = "";
-    if (!lang_resolve(r, a->nodes, named, &set, &why)) {
+    if (!find_subjects(r, a, a->nodes, named, &set, &why)) {
         sim_text_put(expected, a->text);
         sim_text_put(actual, why);
         return;
     }
-    if (is || !failing) {
+    if (found == IS_FALSE && a->says_any) {
+        sim_text_put(expected, a->text);
+        for (sim_id id = 0; (id = sim_next(set, id));) {
+            sim_text_format(actual, "%s%s", id == sim_next(set, 0) ? "" : ", ", lang_name(r, id));
+            show_node(r, a, id, actual);
+        }
+        return;
+    }
+    if (found == IS_TRUE && !decider) {
         sim_text_put(expected, a->text);
         lang_put_set(r, set, actual);
         show_node(r, a, sim_next(set, 0), actual);
         return;
     }
-    sim_text_format(expected, "%s %s", lang_name(r, failing), a->predicates_text);
-    sim_text_put(actual, lang_name(r, failing));
-    show_node(r, a, failing, actual);
+    const sim_id shown = decider ? decider : sim_next(set, 0);
+    if (found == IS_TRUE && (a->says_any || sim_count(set) == 1))
+        sim_text_put(expected, a->text);
+    else
+        sim_text_format(expected, "%s %s", lang_name(r, shown), a->predicates_text);
+    sim_text_put(actual, lang_name(r, shown));
+    show_node(r, a, shown, actual);
 }
 
 void lang_describe(lang_run *r, const lang_condition *c, sim_text *expected, sim_text *actual)
@@ -711,18 +819,25 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
         ops->cluster_evidence(r, t, out);
 }
 
+static void add_node(lang_run *r, const lang_atom *a, sim_id node, bool holds, lang_parts *out)
+{
+    for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++)
+        if (holds || !lang_predicate_holds(r, t, node))
+            add_predicate(r, t, node, holds, out);
+}
+
 static void add_atom(lang_run *r, const lang_atom *a, sim_set named, lang_parts *out)
 {
-    sim_id node;
+    sim_id decider;
     sim_set set = 0;
-    const bool is = atom_is(r, a, named, &node);
+    const bool is = truth_of_atom(r, a, named, &decider) == IS_TRUE;
     if (!a->of_nodes) {
         add_predicate(r, a->predicates, 0, is && !is_open(r, a), out);
-    } else if (lang_resolve(r, a->nodes, named, &set, NULL)) {
-        node = is ? sim_next(set, 0) : node;
-        for (const lang_predicate *t = a->predicates; t < a->predicates + a->n; t++)
-            if (is || !lang_predicate_holds(r, t, node))
-                add_predicate(r, t, node, is, out);
+    } else if (find_subjects(r, a, a->nodes, named, &set, NULL)) {
+        if (is || !a->says_any) /* else each node has failed it */
+            set = sim_one(decider ? decider : sim_next(set, 0));
+        for (sim_id id = 0; (id = sim_next(set, id));)
+            add_node(r, a, id, is, out);
     } else if (a->nodes.words & LANG_LEADER && !lang_leader(r)) {
         lang_add_part(out, (sim_condition_part){"leader", "", "", "differs"}, 0);
     } else {

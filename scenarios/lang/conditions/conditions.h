@@ -22,11 +22,15 @@ bool lang_operand_is(const lang_run *r, const lang_predicate *t, uint64_t actual
 /* What follows the name of a condition on a node, and whether it holds. */
 bool lang_parse_predicate(lang_parser *p, lang_predicate *out);
 bool lang_predicate_holds(lang_run *r, const lang_predicate *t, sim_id node);
+/* Whether it asks for a value that a crash has taken from this node, or from the other one. */
+bool lang_lacks_value(const lang_run *r, const lang_predicate *t, sim_id node);
+/* Appends the node's value, or "crashed" if it has none. */
+void lang_show_value(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out);
 sim_id lang_other_node(const lang_run *r, const lang_predicate *t); /* 0: none, or not now */
 /* The least number or index that fulfills it.  0: there is none to wait for. */
 uint64_t lang_number_to_reach(const lang_run *r, const lang_predicate *t);
 /* Appends " and n2 commit 2", if the predicate compares with another node. */
-void lang_show_other_value(lang_run *r, const lang_predicate *t, sim_text *out);
+void lang_show_other_value(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out);
 
 /* Whether the source has what the condition reads; else that is reported at the last word. */
 bool lang_is_available(lang_parser *p, const scenario_command_info *what);
@@ -44,6 +48,7 @@ bool lang_has_requests(const scenario_source *source);
 bool lang_no_request(lang_parser *p, const lang_token *t); /* reports the name; false */
 /* Records which followed requests are in the node's log up to a committed index. */
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit);
+void lang_record_time(lang_run *r, const sim_event *e); /* of a REQUEST or a RESPONSE */
 void lang_record_loss(lang_run *r, const sim_event *loss);
 
 bool lang_is_measure(const scenario_command_info *condition);
@@ -60,7 +65,7 @@ bool lang_holds(lang_run *r, const lang_condition *c);
  * Whether such an atom of an alternative that holds has a new match since the last call.  `seen`
  * has a number for each atom, and begins with zeros. */
 bool lang_has_new_match(lang_run *r, const lang_condition *c, uint64_t *seen);
-/* As lang_holds(), but a bound that is not measured to its end counts as met. */
+/* As lang_holds(), but a value that is missing or not measured to its end counts as met. */
 bool lang_may_hold(lang_run *r, const lang_condition *c);
 /* The parts of a node's state that it depends on, as bits such as SIM_STATE_ROLE. */
 uint32_t lang_condition_reads(const lang_condition *c);

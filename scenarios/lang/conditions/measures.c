@@ -114,19 +114,43 @@ static bool may_change(lang_run *r, const lang_predicate *t)
     return t->what->ops->cluster_holds(r, &not_passed);
 }
 
+/* A wait would end at once, before the latest fault has had any effect on the loads. */
+static bool is_untested(const lang_predicate *t, const sim_load_total *total)
+{
+    return t->is_awaited && total->is_untested;
+}
+
+/* An outage may last beyond the end of its load.  A count cannot rise after that, and a latency
+ * changes only while a request waits. */
+static bool is_final(const lang_predicate *t, const sim_load_total *total)
+{
+    const lang_ops *ops = t->what->ops;
+    if (total->is_on || ops->loads == (SIM_WRITERS | SIM_READERS))
+        return false;
+    return !total->under_way || ops->cluster_pending;
+}
+
 /* Requests that are simply under way leave nothing open; see sim_gap.is_incomplete. */
 static bool is_open_for_loads(lang_run *r, const lang_predicate *t)
 {
     const sim_load_total total = total_of(r, t);
-    return !total.intervals || (total.is_incomplete && may_change(r, t));
+    if (!total.intervals)
+        return true;
+    return !is_final(t, &total) && (total.is_incomplete || is_untested(t, &total)) &&
+           may_change(r, t);
 }
 
 static void put_why_open(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     if (!is_open_for_loads(r, t))
         return;
-    sim_text_put(out, total_of(r, t).intervals ? ", but an outage has not ended"
-                                               : ", but nothing was measured");
+    const sim_load_total total = total_of(r, t);
+    if (!total.intervals)
+        sim_text_put(out, ", but nothing was measured");
+    else if (total.is_incomplete)
+        sim_text_put(out, ", but an outage has not ended");
+    else
+        sim_text_put(out, ", but no request has succeeded since the last fault");
 }
 
 void lang_watch_bounds(lang_run *r, const lang_condition *c)
@@ -358,7 +382,7 @@ const scenario_command_info lang_measure_conditions[] = {
      .text = "An outage begins when a request is due, and ends when any request of that load "
              "succeeds. Without `of`, it is the longest of any load. `prepare` sections do not "
              "count. An upper bound fails if nothing was measured, or if service has not "
-             "returned.",
+             "returned. `await` also waits for a success after the last fault.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 10ms\ncrash n1\nadvance 2s\n"
                 "expect outage at least 100ms\nexpect outage at most 1s\n",
      .guesses = LANG_GUESSES(
@@ -380,7 +404,7 @@ const scenario_command_info lang_measure_conditions[] = {
      .text = "A percentage is relative to all intervals of the load. Without `of`, all loads "
              "that write count together. Writes that are still under way count too, so for an "
              "exact number, turn the load off and let them finish. As with `outage`, an upper "
-             "bound fails until service has returned.",
+             "bound fails until service has returned, unless the load is off.",
      .example = "cluster 3\nelect n1\nload \"add 1\" every 50ms\ncrash n1\nadvance 2s\n"
                 "expect unserved_writes at least 1\nexpect unserved_writes at most 50%\n",
      .guesses =

@@ -1,5 +1,6 @@
 /* nodes.c - what can be said of nodes. */
 #include "scenarios/lang/conditions/conditions.h"
+#include "sim/quorum.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -251,6 +252,12 @@ static uint64_t learners(const lang_run *r, sim_id node)
     return view(r, node)->learners;
 }
 
+/* In a joint configuration, the old voters and the new ones. */
+static uint64_t voters(const lang_run *r, sim_id node)
+{
+    return sim_count(view(r, node)->voters | view(r, node)->outgoing);
+}
+
 static uint64_t transferring(const lang_run *r, sim_id node)
 {
     return sim_one(view(r, node)->transferring_to);
@@ -295,9 +302,9 @@ static void show_config(lang_run *r, const lang_predicate *t, sim_id node, sim_t
 /* ---- logs and snapshots ---------------------------------------------------------------- */
 
 /* `last` and `snapshot` are entries.  A number stands for the index alone. */
-static sim_entry_id point_of(const lang_run *r, const lang_predicate *t, sim_id node)
+static sim_entry_id point_of(const lang_run *r, const scenario_command_info *what, sim_id node)
 {
-    return t->what->ops->reads == SIM_STATE_LAST ? view(r, node)->last : view(r, node)->snapshot;
+    return what->ops->reads == SIM_STATE_LAST ? view(r, node)->last : view(r, node)->snapshot;
 }
 
 static uint64_t last_index(const lang_run *r, sim_id node)
@@ -330,19 +337,32 @@ static bool parse_point(lang_parser *p, lang_predicate *out)
                         "%s is neither an index nor index@term", lang_q(p, t));
 }
 
+/* Whether it compares two entries that have the same index, but not the same term. */
+static bool only_terms_differ(const lang_run *r, const lang_predicate *t, sim_id node)
+{
+    const sim_id other = lang_other_node(r, t);
+    if (!other || t->other_what->ops->node_parse != parse_point ||
+        !lang_is_equality(t->relation))
+        return false;
+    const sim_entry_id one = point_of(r, t->what, node), two = point_of(r, t->other_what, other);
+    return one.index == two.index && one.term != two.term;
+}
+
 static bool is_point(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    const sim_entry_id point = point_of(r, t, node);
+    const sim_entry_id point = point_of(r, t->what, node);
     if (t->given)
         return sim_same_entry(point, t->point) == (t->relation == LANG_EQUAL);
+    if (only_terms_differ(r, t, node))
+        return t->relation == LANG_NOT_EQUAL;
     return lang_operand_is(r, t, point.index);
 }
 
 static void show_point(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
 {
-    const sim_entry_id point = point_of(r, t, node);
+    const sim_entry_id point = point_of(r, t->what, node);
     sim_text_format(out, "%s %" PRIu64, t->what->name, point.index);
-    if (t->given)
+    if (t->given || only_terms_differ(r, t, node))
         sim_text_format(out, "@%" PRIu64, point.term);
 }
 
@@ -494,22 +514,48 @@ static bool parse_leader(lang_parser *p, lang_predicate *out)
                       : lang_part(p, SCENARIO_PART_EXCLUSION, p->at, 0);
 }
 
-static bool has_leader(lang_run *r, const lang_predicate *t)
+/* Whether a majority of its voters run, can talk with it, and know of no higher term. */
+static bool has_quorum(const lang_run *r, sim_id leader)
 {
-    sim_id leader = lang_leader(r);
+    if (!r->source->is_linked)
+        return true;
+    const sim_view own = *view(r, leader);
+    sim_set loyal = 0;
+    for (sim_id id = 0; (id = sim_next(own.voters | own.outgoing | sim_one(leader), id));) {
+        const bool is_heard = id == leader || (r->source->is_linked(r->self, leader, id) &&
+                                               r->source->is_linked(r->self, id, leader));
+        if (is_heard && r->source->lifecycle(r->self, id) == SIM_UP && term(r, id) <= own.term)
+            loyal |= sim_one(id);
+    }
+    return sim_has(loyal, leader) && sim_is_quorum(loyal, own.voters, own.outgoing,
+                                                   r->s->config.engine->commits_with_half);
+}
+
+static bool is_asked_leader(const lang_run *r, const lang_predicate *t, sim_id leader)
+{
     sim_set excluded = 0;
     return leader && (!t->given || sim_has(set_of(r, t->node), leader)) &&
            lang_resolve(r, t->excluded, 0, &excluded, NULL) && !sim_has(excluded, leader);
 }
 
+static bool has_leader(lang_run *r, const lang_predicate *t)
+{
+    const sim_id leader = lang_leader(r);
+    return is_asked_leader(r, t, leader) && (!t->is_wanted || has_quorum(r, leader));
+}
+
 static void show_leader(lang_run *r, const lang_predicate *t, sim_text *out)
 {
-    (void)t;
-    sim_id leader = lang_leader(r);
-    if (leader)
-        sim_text_format(out, "leader %s", lang_name(r, leader));
-    else
+    const sim_id leader = lang_leader(r);
+    if (!leader) {
         sim_text_put(out, "no leader");
+        return;
+    }
+    sim_text_format(out, "leader %s", lang_name(r, leader));
+    if (is_asked_leader(r, t, leader) && !has_leader(r, t))
+        sim_text_put(out, r->source->lifecycle(r->self, leader) == SIM_PAUSED
+                              ? ", which is paused"
+                              : ", which has no quorum");
 }
 
 static bool parse_equal(lang_parser *p, lang_predicate *out)
@@ -518,9 +564,8 @@ static bool parse_equal(lang_parser *p, lang_predicate *out)
     return lang_need_word(p, "applied") && lang_need_word(p, "equal");
 }
 
-static bool applied_equal(lang_run *r, const lang_predicate *t)
+static bool have_applied_the_same(lang_run *r)
 {
-    (void)t;
     const sim_set all = lang_members(r);
     const sim_id first = sim_next(all, 0);
     for (sim_id id = 0; (id = sim_next(all, id));)
@@ -532,12 +577,34 @@ static bool applied_equal(lang_run *r, const lang_predicate *t)
     return true;
 }
 
+/* Members are also equal before any of them has applied a write.  So a wait goes on up to the
+ * end of the leader's log, without the entries that a load has added meanwhile. */
+static bool is_early(const lang_run *r, const lang_predicate *t)
+{
+    const sim_id leader = lang_leader(r);
+    if (!t->is_awaited || !leader)
+        return t->is_awaited;
+    const uint64_t applied = r->source->applied(r->self, leader);
+    return applied < view(r, leader)->last.index && applied < r->leaders_last;
+}
+
+static bool applied_equal(lang_run *r, const lang_predicate *t)
+{
+    return have_applied_the_same(r) && !is_early(r, t);
+}
+
 static void show_applied_equal(lang_run *r, const lang_predicate *t, sim_text *out)
 {
     const sim_set all = lang_members(r);
     const sim_id first = sim_next(all, 0);
-    if (applied_equal(r, t)) {
+    if (have_applied_the_same(r)) {
+        const sim_id leader = lang_leader(r);
         sim_text_format(out, "all applied %" PRIu64, r->source->applied(r->self, first));
+        if (is_early(r, t) && leader)
+            sim_text_format(out, ", but the log of %s ends at %" PRIu64, lang_name(r, leader),
+                            view(r, leader)->last.index);
+        else if (is_early(r, t))
+            sim_text_put(out, ", but there is no leader");
         return;
     }
     for (sim_id id = 0; (id = sim_next(all, id));) {
@@ -605,10 +672,11 @@ const scenario_command_info lang_node_conditions[] = {
      .forms = "NODES leader\nleader\nleader NODE\nleader other than NODES\nno leader",
      .summary = "The nodes are leaders; without nodes, the cluster has a leader.",
      .text = "The cluster's leader is the one with the highest term among the nodes that are "
-             "not crashed. An isolated leader remains the cluster's leader until another one "
-             "is elected, so `await leader` returns at once; `await leader other than old` "
-             "waits for its successor, and so does `leader != old`. `expect n3 leader` also holds for a leader of an "
-             "older term. With a site instead of a node, it holds if the leader is there.",
+             "not crashed. `expect leader` and `await leader` also need its quorum: a majority "
+             "that is up, is not cut off from it, and has no higher term. `no leader`, `never "
+             "leader` and the selector do not. `expect n3 leader` holds for any node in that "
+             "role, also of an older term. `other than old` is also written `!= old`. With a "
+             "site instead of a node, it holds if the leader is there.",
      .example = "cluster 3\nexpect no leader\nelect n1\nexpect leader\nexpect leader n1\n"
                 "isolate n1\nawait leader other than n1 within 2s\nexpect n1 leader\n",
      .guesses = LANG_GUESSES(
@@ -626,7 +694,9 @@ const scenario_command_info lang_node_conditions[] = {
      .forms = "NODES term [at least|most] N",
      .summary = "The nodes' current term.",
      .text = "For a crashed node, this is the value that it would recover from its disk. The "
-             "same applies to `vote`, `last`, `first`, `durable` and `log`.",
+             "same applies to `vote`, `last`, `first`, `durable` and `log`. It has no `commit`, "
+             "`applied`, `sessions` or `state`, so a line that asks for one fails, also after "
+             "`not` or `never`.",
      .example = "cluster 3\ntimeout n1\nexpect n1 term 1\nexpect n2 term 0\n",
      .guesses = LANG_GUESSES({"current-term epoch", "expect n1 *term* 2", NULL}),
      .ops = &(const lang_ops){NUMBER(term), .reads = SIM_STATE_TERM}},
@@ -667,14 +737,15 @@ const scenario_command_info lang_node_conditions[] = {
                 "await n2 commit at least 2 within 1s\nexpect all commit at most 3\n",
      .guesses = LANG_GUESSES(
          {"commit-index committed committed-index commits", "expect n1 *commit* 2", NULL}),
-     .ops = &(const lang_ops){NUMBER(commit), .reads = SIM_STATE_COMMIT}},
+     .ops = &(const lang_ops){NUMBER(commit), .is_volatile = true, .reads = SIM_STATE_COMMIT}},
     {.name = "applied",
      .forms = "NODES applied [at least|most] N\nall applied equal",
      .summary = "The highest index that the nodes have applied.",
      .text =
          "`all applied equal` holds when no member is crashed, and all have the same applied "
          "index and application state. The members are those in the configuration of the "
-         "leader with the highest term; without a leader, all nodes. If the engine reports its "
+         "leader with the highest term; without a leader, all nodes. A wait for it also needs a "
+         "leader, and the entries that its log had when the wait began. If the engine reports its "
          "apply path, each library must also have applied all commands that it has committed.",
      .example = "cluster 3\nelect n1\nexpect n1 applied 1\nexpect not all applied equal\n"
                 "heartbeat n1\nsettle\nexpect all applied equal\n",
@@ -684,13 +755,14 @@ const scenario_command_info lang_node_conditions[] = {
           "catch-up up-to-date same-state states-equal",
           "expect *all applied equal*", NULL},
          {"agree agrees consistent", "expect all applied equal", NULL}),
-     .ops = &(const lang_ops){NUMBER(applied), .reads = SIM_STATE_APPLIED,
+     .ops = &(const lang_ops){NUMBER(applied), .is_volatile = true, .reads = SIM_STATE_APPLIED,
                               .cluster_parse = parse_equal, .cluster_holds = applied_equal,
                               .cluster_actual = show_applied_equal, .not_first = true}},
     {.name = "last",
      .forms = "NODES last [at least|most] N\nNODES last N@T",
      .summary = "The index and term of the last entry in the nodes' logs.",
-     .text = "0, or 0@0, is the empty log.",
+     .text = "0, or 0@0, is the empty log. Between two nodes, `==` and `!=` compare index and "
+             "term, and the other signs only the index.",
      .example = "cluster 3\nexpect all last 0@0\nelect n1\nexpect all last 1@1\n",
      .guesses =
          LANG_GUESSES({"last-index last-log-index log-length log-len log-size length entries",
@@ -756,6 +828,13 @@ const scenario_command_info lang_node_conditions[] = {
                               .node_holds = is_config,
                               .node_same = have_same_config,
                               .node_actual = show_config}},
+    {.name = "voters",
+     .forms = "NODES voters [at least|most] N",
+     .summary = "The number of voters in the nodes' configuration.",
+     .text = "If it is joint, the old and the new voters count.",
+     .example = "cluster 4\nelect n1\nremove n4\nsettle\nexpect n1.voters == 3\n",
+     .guesses = LANG_GUESSES({"cluster-size voter-count", "expect n1 *voters* 3", NULL}),
+     .ops = &(const lang_ops){NUMBER(voters), .reads = SIM_STATE_CONFIG}},
     {.name = "learners",
      .forms = "NODES learners NODE…\nNODES learners nobody",
      .summary = "The learners in the nodes' configuration (thesis 4.2.1).",
@@ -780,7 +859,7 @@ const scenario_command_info lang_node_conditions[] = {
      .example = "cluster 3\npreset elected n1\nrequest alice \"add 1\" as one\nsettle\n"
                 "expect one ok \"1\" and n1 sessions 1\n",
      .guesses = LANG_GUESSES({"clients session-count", "expect n1 *sessions* 1", NULL}),
-     .ops = &(const lang_ops){NUMBER(sessions), .available = has_sessions}},
+     .ops = &(const lang_ops){NUMBER(sessions), .is_volatile = true, .available = has_sessions}},
     {.name = "up",
      .forms = "NODES up",
      .summary = "The nodes are running: neither crashed nor paused.",
@@ -805,11 +884,12 @@ const scenario_command_info lang_node_conditions[] = {
     {.name = "state",
      .forms = "NODES state \"text\"",
      .summary = "The state of the nodes' application, as text.",
-     .text = "A crashed node has no application state until it restarts.",
+     .text = "",
      .example = "cluster 3\nelect n1\npropose n1 \"add 2\"\nsettle\nexpect n1 state \"2\"\n",
      .guesses = LANG_GUESSES(
          {"value counter data app-state state-machine", "expect n1 *state* \"1\"", NULL}),
      .ops = &(const lang_ops){.node_parse = parse_state,
+                              .is_volatile = true,
                               .available = has_app_show,
                               .node_holds = is_state,
                               .node_same = have_same_state,

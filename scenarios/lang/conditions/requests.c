@@ -57,11 +57,20 @@ static bool parse_refusal(lang_parser *p, lang_predicate *out)
     return true;
 }
 
-static bool was_refused(const sim_request *q, const char *why)
+/* After `timeout`, a request may have had its effect, and after an application's error it has
+ * had none.  So a bare `refused` or `ok` does not stand for these, unless it is denied. */
+static bool is_strict(const lang_run *r, const lang_predicate *t)
 {
-    bool refused = q->status == SIM_STATUS_FAILED || q->status == SIM_STATUS_REDIRECT ||
-                   q->status == SIM_STATUS_RETRY || q->status == SIM_STATUS_TIMEOUT;
-    return refused && (!why || !strcmp(q->answer ? q->answer : "", why));
+    return t->is_wanted && !t->text && !r->s->runs_as_written;
+}
+
+static bool was_refused(const lang_run *r, const lang_predicate *t, const sim_request *q)
+{
+    if (q->status == SIM_STATUS_PENDING || q->status == SIM_STATUS_OK)
+        return false;
+    if (q->status == SIM_STATUS_TIMEOUT && is_strict(r, t))
+        return false;
+    return !t->text || !strcmp(q->answer ? q->answer : "", t->text);
 }
 
 /* Stands after the request's name, which is in out->request already. */
@@ -114,10 +123,13 @@ static bool is_request(lang_run *r, const lang_predicate *t)
     sim_request q;
     sim_set to = 0;
     if (t->status == LANG_REFUSED)
-        return lang_request_of(r, t->request, &q) && was_refused(&q, t->text);
+        return lang_request_of(r, t->request, &q) && was_refused(r, t, &q);
     if (!lang_request_of(r, t->request, &q) || q.status != (sim_status)t->status)
         return false;
     if (t->text && strcmp(q.answer ? q.answer : "", t->text) != 0)
+        return false;
+    if (q.status == SIM_STATUS_OK && is_strict(r, t) && q.answer &&
+        sim_starts_with(q.answer, "error: "))
         return false;
     return !t->given || (lang_resolve(r, t->node, 0, &to, NULL) && sim_has(to, q.leader));
 }
@@ -143,6 +155,62 @@ static void show_request(lang_run *r, const lang_predicate *t, sim_text *out)
         sim_text_format(out, " \"%.*s\"", ANSWER_SHOWN_MAX, q.answer);
 }
 
+/* ---- its latency ------------------------------------------------------------------- */
+
+static bool has_clock(const scenario_source *source)
+{
+    return source == &lang_simulated_source;
+}
+
+static bool parse_latency(lang_parser *p, lang_predicate *out)
+{
+    const uint32_t relation_at = p->at;
+    p->s->asks_latencies = true;
+    if (!lang_parse_bound(p, out))
+        return false;
+    if (p->at == relation_at)
+        return lang_mistake(p, &p->tokens[p->at - 1], lang_hint_forms(p),
+                            "a sign, 'at most' or 'at least' must follow 'latency'");
+    return lang_parse_us(p, "the latency", &out->number);
+}
+
+void lang_record_time(lang_run *r, const sim_event *e)
+{
+    const char *name = e->as.request.name;
+    const uint32_t number = name ? sim_key_find(&r->s->name_numbers, name, strlen(name)) : 0;
+    if (!number)
+        return;
+    lang_request_times *times = &r->times[number - 1];
+    if (e->as.request.id > times->request)
+        *times = (lang_request_times){.request = e->as.request.id, .began = e->at};
+    if (e->as.request.id == times->request && e->as.request.status == SIM_STATUS_OK) {
+        times->ended = e->at;
+        times->has_succeeded = true;
+    }
+}
+
+static bool has_no_latency(lang_run *r, const lang_predicate *t)
+{
+    const lang_request_times *times = &r->times[t->request];
+    return !times->has_succeeded || times->request != r->requests[t->request];
+}
+
+static bool is_latency(lang_run *r, const lang_predicate *t)
+{
+    const lang_request_times *times = &r->times[t->request];
+    return !has_no_latency(r, t) && lang_number_is(t, times->ended - times->began);
+}
+
+static void show_latency(lang_run *r, const lang_predicate *t, sim_text *out)
+{
+    if (has_no_latency(r, t)) {
+        show_request(r, t, out);
+        return;
+    }
+    sim_text_format(out, "%s latency ", r->s->names[t->request]);
+    sim_text_us(out, r->times[t->request].ended - r->times[t->request].began);
+}
+
 /* ---- the table --------------------------------------------------------------------- */
 
 const scenario_command_info lang_request_conditions[] = {
@@ -153,12 +221,12 @@ const scenario_command_info lang_request_conditions[] = {
      .summary = "The result of the request that was named with `as NAME`.",
      .text =
          "`pending`: no result yet. `ok`: committed and applied, with the application's "
-         "answer. `failed`: the request was refused, or its entry is lost and can no longer "
-         "be committed. "
+         "answer; one that begins with \"error: \" must be written out. `failed`: the request "
+         "was refused, or its entry is lost and can no longer be committed. "
          "`redirect`: the node is not the leader, and named the leader. `retry`: no leader is "
          "known yet. `timeout`: the outcome is unknown, for example because the node crashed "
-         "or left the cluster; the request may or may not take effect. `refused`: the request "
-         "did not succeed, whatever its status; "
+         "or left the cluster; the request may or may not take effect. `refused`: `failed`, "
+         "`redirect` or `retry`; "
          "WHY is a name from \"Refusals\", each of which has its own help.",
      .example = "cluster 3\npropose n1 \"add 1\" as early\nexpect early retry\nelect n1\n"
                 "propose n2 \"add 1\" as there\nexpect there redirect n1\n"
@@ -183,5 +251,19 @@ const scenario_command_info lang_request_conditions[] = {
                               .cluster_holds = is_request,
                               .cluster_actual = show_request,
                               .cluster_pending = is_unanswered}},
+    {.name = "latency",
+     .forms = "NAME latency at least|most DURATION",
+     .summary = "The time from a request until its success.",
+     .text = "Until the request is `ok`, no bound holds. `settle` takes no time, so wait with "
+             "`await`.",
+     .example = "cluster 3\nelect n1\ndisk all slow 500ms\npropose n1 \"add 1\" as w\n"
+                "await w ok within 2s\nexpect w.latency >= 500ms and w.latency < 600ms\n",
+     .guesses = LANG_GUESSES({"took duration", "expect w *latency* at most {1s}", NULL}),
+     .ops = &(const lang_ops){.not_first = true,
+                              .available = has_clock,
+                              .cluster_parse = parse_latency,
+                              .cluster_holds = is_latency,
+                              .cluster_is_open = has_no_latency,
+                              .cluster_actual = show_latency}},
     {0},
 };

@@ -11,6 +11,7 @@
  * These are kept as they are, and many of them, because the shortest way to one stage can rule
  * out the next. */
 #include "scenarios/search/scripts/reach.h"
+#include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/settings_lines.h"
 #include "scenarios/search/scripts/attempt.h"
 #include "scenarios/search/verdict.h"
@@ -128,6 +129,14 @@ static void keep_durations_of_failure(search *s)
     s->tried = spare;
 }
 
+static bool has_no_effect(const scenario_outcome *outcome, size_t step)
+{
+    for (size_t i = 0; i < outcome->idle_n; i++)
+        if (outcome->idle[i].step == step)
+            return true;
+    return false;
+}
+
 /* Runs the scenario that has the lines in it.  With `idle`, it skips those that are impossible,
  * and marks them and the unreached ones there.  Without it, all must run (see script_trial_fn).
  */
@@ -141,11 +150,14 @@ static bool run_filled(search *s, const scenario *filled, const script *lines, u
     scenario_outcome outcome;
     scenario_stepper *stepper =
         scenario_stepper_new(filled, t, s->options->stop, !is_strict, &outcome);
+    if (stepper)
+        scenario_stepper_watch_effects(stepper);
     const size_t last_step = run_steps(s, filled, t, stepper);
     bool meets = meets_goal(s, &outcome);
     for (size_t i = 0; i < lines->n; i++) {
         const size_t step = reach_step_of(&s->out->stages, lines, i);
-        const bool is_idle = step > last_step || (outcome.skipped && outcome.skipped[step]);
+        const bool is_idle = step > last_step || (outcome.skipped && outcome.skipped[step]) ||
+                             (!s->reduces_failure && has_no_effect(&outcome, step));
         if (!is_strict)
             idle[i] = is_idle;
         else if (is_idle)

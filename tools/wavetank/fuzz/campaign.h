@@ -140,6 +140,9 @@ int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const
 /* Reads a scenario file as flat text, and runs it. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
                         search_verdict *verdict);
+/* Whether that text also fails in this way as a finding; see SCENARIO_RUNS_AS_USUAL. */
+bool campaign_fails_as_written(const campaign *c, const char *path, const char *text,
+                               const search_verdict *verdict);
 /* Reads the starting scenarios in these files and folders. */
 int campaign_read_starts(campaign *c, char **paths, int n);
 /* Runs the scenarios below these folders, and learns the causes that they hide. */

@@ -1,5 +1,6 @@
 /* finding_text.c - puts a finding into words: in its scenario file, in a report, and as JSON.
  */
+#include "scenarios/lang/idle_lines.h"
 #include "scenarios/search/story.h"
 #include "sim/base/hash.h"
 #include "sim/base/word_matching.h"
@@ -174,6 +175,8 @@ int finding_write(finding *f, const char *folder, const char *remarks,
     scenario_write_with_settings(story.at, settings, &file);
     sim_text_free(&story);
     sim_text_char(&file, '\n');
+    if (f->runs_as_usual)
+        sim_text_put(&file, "# " SCENARIO_RUNS_AS_USUAL "\n");
     cause_record_write_grade(f->grade, &file);
     cause_record_write_guilty_rule(e->guilty.rule, &file);
     cause_record_write_rules(further_rules(f, e), &file);

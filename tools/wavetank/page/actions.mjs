@@ -19,9 +19,28 @@ import { isHeld } from './traffic.mjs';
 /** @type {Record<string, string>} A command that each application accepts. */
 const WRITES = { counter: 'add 1', kv: 'append x a', bank: 'open alice', queue: 'put jobs a', lock: 'acquire door alice' };
 
-/** @param {Stage} stage @param {(false | string[])[]} rows line and hint; false if it does not apply */
+/**
+ * @param {Stage} stage
+ * @param {(false | string[])[]} rows line, hint, and what is written if that is more; false if it does not apply
+ */
 const offer = (stage, rows) =>
-    rows.flatMap(row => (row ? [{ label: row[0], hint: row[1], act: () => stage.write(row[0], stage.line) }] : []));
+    rows.flatMap(row => (row ? [{ label: row[0], hint: row[1], act: () => stage.write(row[2] ?? row[0], stage.line) }] : []));
+
+/** Cuts add up, so a partition that moves needs `heal` first. @param {Stage} stage @param {string[][]} sides */
+function partitionRow(stage, sides) {
+    const line = `partition ${sides.map(side => side.join(' ')).join(' | ')}`;
+    const isCut = stage.traffic.cutsAt(stage.at);
+    const positions = sides.map(side => side.map(name => stage.servers.findIndex(server => server.name === name)));
+    const moves = positions.some(side => side.some(a => side.some(b => a !== b && isCut(a, b))));
+    return moves ? [line, 'heal, and cut the links between the sides', `heal\n${line}`] : [line, 'cut the links between the sides'];
+}
+
+/** Only a leader takes a command, and a scenario must ask for a refusal. @param {Stage} stage @param {string} line */
+function refusedRow(stage, line) {
+    let n = 1;
+    while (new RegExp(`\\bw${n}\\b`).test(stage.text)) n++;
+    return [line, 'it will refuse the command', `${line} as w${n}\nexpect w${n} refused`];
+}
 
 /** @param {Stage} stage @param {string[]} group @returns {Menu} */
 function partitionMenu(stage, group) {
@@ -31,7 +50,7 @@ function partitionMenu(stage, group) {
         hint: 'to this side',
         submenu: () => partitionMenu(stage, [...group, name]),
     }));
-    const cut = offer(stage, [[`partition ${group.join(' ')} | ${others.join(' ')}`, 'cut the links between the sides']]);
+    const cut = offer(stage, [partitionRow(stage, [group, others])]);
     return { title: 'Partition', items: [...cut, ...(others.length > 1 ? larger : [])] };
 }
 
@@ -41,10 +60,11 @@ function serverMenu(stage, position) {
     const up = role !== 'crashed';
     const running = up && role !== 'paused';
     const command = WRITES[/^\s*app\s+(\w+)/m.exec(stage.text)?.[1] ?? 'counter'];
+    const propose = `propose ${name} "${command}"`;
     const items = offer(stage, [
-        running && role !== 'leader' && [`timeout ${name}`, 'fire its election timer'],
+        running && role !== 'leader' && role !== 'learner' && [`timeout ${name}`, 'fire its election timer'],
         role === 'leader' && [`heartbeat ${name}`, 'contact the followers'],
-        running && !!command && [`propose ${name} "${command}"`, 'send it a command'],
+        running && !!command && (role === 'leader' ? [propose, 'send it a command'] : refusedRow(stage, propose)),
         up ? [`crash ${name}`, 'stop it; only its disk survives'] : [`restart ${name}`, 'start it from its disk'],
         up && (running ? [`pause ${name}`, 'freeze it'] : [`resume ${name}`, 'let it continue']),
         stage.servers.length > 1 && [`isolate ${name}`, 'cut all its links'],

@@ -8,6 +8,7 @@
  * An answer stays until the next call.  A broken assertion, or no memory, is a trap: the
  * instance is done for, and the page starts another.  There is no system below this: nothing
  * here reads a file, and only the page has a clock. */
+#include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/corrections.h"
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
@@ -135,12 +136,23 @@ static void put_place(trace_out *o, const scenario_diagnostic *d)
     trace_out_char(o, '}');
 }
 
-static void put_mistakes(trace_out *o, const scenario_diagnostics *mistakes)
+/* A line that is still idle gets a warning, because the next one may let it act. */
+static void put_mistakes(trace_out *o, const scenario_diagnostics *mistakes,
+                         const scenario_outcome *ran)
 {
     trace_out_put(o, "\"mistakes\":[");
+    const char *comma = "";
     for (uint32_t i = 0; i < mistakes->n; i++) {
-        trace_out_put(o, i ? "," : "");
+        trace_out_put(o, comma);
         put_place(o, &mistakes->at[i]);
+        comma = ",";
+    }
+    for (size_t i = 0; ran && !ran->has_missed_fault && i < ran->idle_n; i++) {
+        scenario_diagnostic warning = ran->idle[i].where;
+        warning.warning = true;
+        trace_out_put(o, comma);
+        put_place(o, &warning);
+        comma = ",";
     }
     trace_out_char(o, ']');
 }
@@ -274,7 +286,8 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
                  .bugs_n = names_n,
                  .options = overridden,
                  .options_n = split(overrides, overridden),
-                 .keep_going = keep_going},
+                 .keep_going = keep_going,
+                 .other_runs = &(const scenario_other_runs){0}},
         .record = TRACE_TYPED,
         .stop = &l.reached,
     };
@@ -287,7 +300,7 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
         !mistakes.errors && (scenario_combinations_n(s)
                                  ? run_combinations(o, s, combination, &options, &mistakes, &r)
                                  : run_scenario(s, &options, &mistakes, &r));
-    put_mistakes(o, &mistakes);
+    put_mistakes(o, &mistakes, ran && !scenario_combinations_n(s) ? &r.outcome : NULL);
     put_corrected(o, &mistakes, text, len);
     if (ran) {
         const uint32_t hidden_bugs_n = hides_bugs ? r.trace->header.bugs_n : 0;

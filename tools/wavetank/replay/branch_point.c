@@ -116,8 +116,7 @@ static bool locate_command(splitter *s)
         } else if (!continues || s->last >= s->seq) {
             s->command = scenario_step_at(script, s->index);
             s->violates = sim_violation(cluster) != NULL;
-            s->failed = !continues && !s->violates && outcome.result != SCENARIO_STOPPED &&
-                        !outcome.has_missed_fault;
+            s->failed = !continues && !s->violates && outcome.result != SCENARIO_STOPPED;
             break;
         }
     }

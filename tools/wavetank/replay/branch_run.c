@@ -6,6 +6,7 @@
 #include "tools/wavetank/replay/compare.h"
 #include "traces/model/violations.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 void branch_describe_mistake(const scenario_diagnostic *mistake, sim_text *out)
@@ -43,7 +44,8 @@ static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
                      bool is_head, branch_run *out, sim_text *error)
 {
-    scenario_diagnostics mistakes = {.is_lenient = true};
+    scenario_diagnostics mistakes = {
+        .is_lenient = true, .runs_as_written = scenario_runs_as_written(parent->scenario)};
     *out = (branch_run){.options = {.awaited = awaited,
                                     .over = {.keep_going = parent->options.over.keep_going,
                                              .is_head = is_head}}};
@@ -98,6 +100,16 @@ static bool has_unsafe_step(const trace *t)
 
 /* The rules of single steps are checked only if one of them failed the stored run.  So a trace
  * that passed in a release without those rules still replays as the same run. */
+/* The line at which a run of this version has failed; else 0.  See run_why(). */
+static uint32_t failed_line_of(const trace *stored)
+{
+    static const char start[] = "line ";
+    const char *why = stored->complete ? stored->footer.why : NULL;
+    if (!why || !sim_starts_with(why, start) || branch_run_is_of_other_version(stored))
+        return 0;
+    return (uint32_t)strtoul(why + strlen(start), NULL, 10);
+}
+
 scenario_overrides branch_run_overrides(const trace *stored)
 {
     const trace_header *header = &stored->header;
@@ -107,6 +119,7 @@ scenario_overrides branch_run_overrides(const trace *stored)
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
+                                .failed_line = failed_line_of(stored),
                                 .ignores_steps = !has_unsafe_step(stored)};
 }
 

@@ -1,5 +1,7 @@
 /* branches.c - adds, resumes and removes the steps of a branch (see branches.h). */
 #include "tools/wavetank/replay/branches.h"
+#include "scenarios/lang/idle_lines.h"
+#include "scenarios/lang/stepper.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/io/isolated_reruns.h"
@@ -136,6 +138,17 @@ static bool push(branches *b, const branch_point *point, branch_step step, const
     return true;
 }
 
+/* They do not fail a branch.  Of one that is not whole, only the last line is new. */
+static void mark_idle_lines(const branch_run *branch, bool is_whole, sim_text *out)
+{
+    const scenario_outcome *outcome = &branch->result.outcome;
+    for (const scenario_idle_line *idle = outcome->idle; idle < outcome->idle + outcome->idle_n;
+         idle++)
+        if (is_whole || idle->step + 1 == scenario_steps_n(branch->scenario))
+            sim_text_format(out, "line %" PRIu32 " has no effect: %s\n", idle->line,
+                            idle->where.text);
+}
+
 bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error)
 {
     branch_point point = {0};
@@ -155,6 +168,8 @@ bool branches_do(branches *b, uint64_t seq, const char *command, sim_text *error
         sim_text_format(&point.head, "%*s%s\n", point.indent, "", command);
         sim_text_put(&point.rest, b->top ? b->top->rest.at : "");
         added = push(b, &point, (branch_step){.from_seq = seq}, command, error);
+        if (added)
+            mark_idle_lines(&b->top->run, /*is_whole=*/false, error);
         const uint64_t end = compare_cluster_seq(branches_trace(b), point.events);
         if (!added && end > seq && !cmd_interrupted)
             sim_text_format(error,
@@ -172,7 +187,6 @@ static const trace_event *impossible_command(const run *result)
     const trace *t = result->trace;
     const trace_event *last = t->events_n ? &t->events[t->events_n - 1] : NULL;
     const bool has_failed = result->outcome.ending == SCENARIO_FAILED &&
-                            !result->outcome.has_missed_fault &&
                             !result->outcome.engine_failed && !result->outcome.not_applicable &&
                             !result->outcome.expected;
     return has_failed && last && last->kind == SIM_EVENT_COMMAND ? last : NULL;
@@ -239,6 +253,8 @@ bool branches_resume(branches *b, uint64_t seq, sim_text *error)
     skip_impossible_commands(b, &point, error);
     const bool added =
         push(b, &point, (branch_step){.from_seq = seq, .resumed = true}, "resume", error);
+    if (added)
+        mark_idle_lines(&b->top->run, /*is_whole=*/true, error);
     branch_point_free(&point);
     return added;
 }
@@ -264,14 +280,14 @@ static void write_scenario(const char *text, const char *awaited, int indent, si
                         indent, "", indent, "", awaited);
 }
 
-/* A branch may end before a one-time fault of it has struck, which must not fail its file. */
-static void tolerate_missed_fault(const branch_run *source, const char *awaited, sim_text *text)
+/* A branch may have an idle line, which must not fail its file. */
+static void tolerate_idle_lines(const branch_run *source, const char *awaited, sim_text *text)
 {
     branch_run trial;
     if (!text->len ||
         !branch_run_text(source, text->at, awaited, /*is_head=*/false, &trial, NULL))
         return;
-    if (trial.result.outcome.has_missed_fault) {
+    if (trial.result.outcome.idle_n) {
         sim_text tolerant = sim_text_formatted("tolerant\n%s", text->at);
         sim_text_free(text);
         *text = tolerant;
@@ -284,7 +300,7 @@ bool branches_write(branches *b, uint64_t seq, sim_text *out, sim_text *error)
     if (b->top) {
         write_scenario(text_of(&b->top->run), b->top->run.options.awaited, b->top->indent, out);
         if (!b->top->resumed)
-            tolerate_missed_fault(&b->top->run, b->top->run.options.awaited, out);
+            tolerate_idle_lines(&b->top->run, b->top->run.options.awaited, out);
         return true;
     }
     /* At the end of the run, the whole scenario also reproduces the verdict. */
@@ -298,7 +314,7 @@ bool branches_write(branches *b, uint64_t seq, sim_text *out, sim_text *error)
     const bool found = find_point(b, seq, &point, error);
     if (found) {
         write_scenario(point.head.at, point.awaited, point.indent, out);
-        tolerate_missed_fault(&b->rerun, point.awaited, out);
+        tolerate_idle_lines(&b->rerun, point.awaited, out);
     }
     branch_point_free(&point);
     return found;

@@ -6,6 +6,7 @@
  * range, so even an engine that keeps state gives the same result with any number of jobs. */
 #ifndef TOOLS_RUN_EACH_SEED_H
 #define TOOLS_RUN_EACH_SEED_H
+#include "scenarios/lang/idle_lines.h"
 #include "tools/wavetank/run/jobs.h"
 
 typedef struct seed_slice {
@@ -15,8 +16,9 @@ typedef struct seed_slice {
 /* What the parent knows about one scenario.  Zero is empty. */
 typedef struct seed_tally {
     run_judgment judgment;
-    sim_text measures; /* as in run_result */
-    uint64_t given;    /* how many seeds were given out */
+    scenario_idle_keys idle; /* with every seed that has passed */
+    sim_text measures;       /* as in run_result */
+    uint64_t given;          /* how many seeds were given out */
     bool is_given_out;
     struct seed_failure *failures; /* those with the lowest seeds, ascending */
     size_t failures_n, capacity;
@@ -29,6 +31,8 @@ void seed_slice_run(const run_settings *s, const load_name *name, seed_slice sli
 void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *reply);
 /* The same if the engine has ended the worker, which fails the first seed of `rest`. */
 void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why);
+/* For the ordinary run, which fails at a line that was idle with every seed. */
+scenario_other_runs seed_tally_other_runs(const seed_tally *tally, const run_variations *range);
 /* Turns the result of the ordinary run into that of the range, and frees the tally. */
 void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *shown);
 /* Only changes the verdict and the report, so it can be called before that. */

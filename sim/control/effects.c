@@ -1,0 +1,110 @@
+/* effects.c - see sim/effects.h. */
+#include "sim/effects.h"
+#include "sim/client/steady_client.h"
+#include "sim/node/node.h"
+
+#include <string.h>
+
+sim_tally sim_tally_of(const sim *t, sim_id node)
+{
+    const sim_node *n = sim_node_at(t, node);
+    return (sim_tally){.writes_done = n->disk.done,
+                       .disk_failures = n->disk.failures,
+                       .damage_found = n->disk.damage_found,
+                       .write_errors = n->disk.write_errors,
+                       .read_errors = n->disk.read_errors,
+                       .slowness = n->disk.slow,
+                       .drift_ppm = n->clock.ppm,
+                       .has_unreported_writes = sim_notifications_left(n),
+                       .has_failed_to_apply = n->app_stuck};
+}
+
+uint64_t sim_messages_sent(const sim *t)
+{
+    return t->network.last_id;
+}
+
+bool sim_link_loses_all(const sim *t, sim_id from, sim_id to)
+{
+    const sim_link_quality *quality = sim_link_quality_at(t, from, to);
+    return quality && quality->loss_ppm == SIM_LOSS_ALL;
+}
+
+bool sim_link_is_slow(const sim *t, sim_id from, sim_id to)
+{
+    const sim_link_quality *quality = sim_link_quality_at(t, from, to);
+    return quality && quality->has_latency;
+}
+
+bool sim_answer_will_be_lost(const sim *t, sim_id node, const char *client)
+{
+    for (size_t i = 0; i < t->clients_n; i++)
+        if (strcmp(t->clients[i].name, client) == 0)
+            return sim_has(t->clients[i].loses, node);
+    return false;
+}
+
+/* NULL once another has replaced it. */
+static const sim_steady_client *load_of(const sim *t, uint64_t command)
+{
+    for (size_t i = 0; i < t->loads_n; i++)
+        if (t->loads[i].cause == command)
+            return &t->loads[i];
+    return NULL;
+}
+
+bool sim_load_is_on(const sim *t, uint64_t command)
+{
+    const sim_steady_client *c = load_of(t, command);
+    return c && c->load.every;
+}
+
+bool sim_load_was_accepted(const sim *t, uint64_t command)
+{
+    const sim_steady_client *c = load_of(t, command);
+    return c && c->was_accepted;
+}
+
+/* ---- writes that wait for time ----------------------------------------------------------- */
+
+static bool is_slower(sim_range range, sim_range usual)
+{
+    return range.low > usual.low || range.high > usual.high;
+}
+
+static bool has_own_latency(const sim_options *o)
+{
+    sim_options usual;
+    sim_options_default(&usual);
+    return is_slower(o->disk_latency, usual.disk_latency) ||
+           is_slower(o->persisted_latency, usual.persisted_latency);
+}
+
+void sim_writes_defer(sim *t, bool time_flows_next)
+{
+    for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
+        n->disk.defers = n->disk.slow || (time_flows_next && has_own_latency(n->options));
+}
+
+bool sim_writes_stop_deferring(sim *t)
+{
+    bool waits = false;
+    for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        if (n->disk.defers && sim_disk_busy(&n->disk)) {
+            n->disk.deferred = sim_disk_last_number(&n->disk);
+            waits = true;
+        }
+        n->disk.defers = false;
+    }
+    return waits;
+}
+
+void sim_writes_complete_deferred(sim *t)
+{
+    for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        if (n->disk.deferred <= n->disk.done || n->disk.held || t->violation.invariant)
+            continue;
+        sim_input_disk(t, n, true);
+        sim_clients_run(t);
+    }
+}
