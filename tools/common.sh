@@ -177,7 +177,9 @@ configure_tests() {
 with_sanitizers() {
     export ASAN_OPTIONS=detect_leaks=1:abort_on_error=0:exitcode=99:handle_sigill=1:handle_sigtrap=1
     export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1:exitcode=99
-    CFLAGS="-fsanitize-undefined-trap-on-error -ftrivial-auto-var-init=pattern ${CFLAGS-}" "$@" \
+    local pattern=-ftrivial-auto-var-init=pattern # gcc has it from version 12 on
+    ${CC:-cc} $pattern -fsyntax-only -x c /dev/null 2>/dev/null || pattern=
+    CFLAGS="-fsanitize-undefined-trap-on-error $pattern ${CFLAGS-}" "$@" \
         -Dwerror=false -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=g
 }
 

@@ -162,7 +162,7 @@ def test_a_page_of_others_is_moved_aside(t):
     t.write("project/index.rst", "Ours\n====\n")
     t.write("project/other.rst", "Also ours\n")
     t.write("project/wavetank.map", "* .\n")
-    make(t, "--into", "project", err=["project/index.rst is kept as o/replaced/index.rst.old",
+    make(t, "--into", "project", err=["old text as: o/replaced/index.rst.old",
                                       "project/other.rst to project/other.rst.old"])
     check(t.read("o/replaced/index.rst.old") == "Ours\n====\n", "it was replaced")
     check(t.read("project/other.rst.old") == "Also ours\n", "it was replaced")

@@ -196,3 +196,36 @@ def test_a_loop_of_links_is_an_error(t):
     t.wavetank("run", "--junit", "loop", t.write("x.scenario", SHORT)).expect(
         4, err="cannot write loop"
     )
+
+
+NO_LOCKS = """
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+int fcntl64(int fd, int command, ...)
+{
+    va_list rest;
+    va_start(rest, command);
+    void *argument = va_arg(rest, void *);
+    va_end(rest);
+    errno = ENOLCK;
+    int (*real)(int, int, ...) = dlsym(RTLD_NEXT, "fcntl64");
+    return command == F_SETLKW ? -1 : real(fd, command, argument);
+}
+"""
+
+
+@pytest.mark.slow
+def test_parallel_jobs_keep_the_record_on_a_file_system_without_locks(t):
+    t.write("no_locks.c", NO_LOCKS)
+    subprocess.run(
+        ["cc", "-shared", "-fPIC", "-ono_locks.so", "no_locks.c"], cwd=t.folder, check=True
+    )
+    for number in range(300):
+        t.write(f"all/s{number}.scenario", "cluster 1\nelect n1\n")
+    env = {"LD_PRELOAD": t.path("no_locks.so"), "ASAN_OPTIONS": "verify_asan_link_order=0"}
+    for seed in "12":
+        assert not t.wavetank("run", "-qj8", "--seed", seed, "all", env=env).expect(0).err
+    assert len({line.split()[-1] for line in t.lines(RECORD) if line[:1].isalnum()}) == 600

@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import json
+import os
 import re
 import shutil
 import zlib
@@ -64,6 +65,24 @@ def test_the_outputs_of_a_crash(t):
     trace = t.read("out/json/a.trace.jsonl")
     assert "…/raft.py" in trace
     assert "cannot store /config/a" in trace
+
+
+@pytest.mark.slow
+def test_a_trace_loses_only_folders_that_are_known_to_be_this_machines(t):
+    t.wavetank("new", "--engine", "python", "mine").expect(0)
+    kept = "PUT /v1/kv/config/app via /raft/stream/n2, ../up/x and /etc/hosts"
+    local = [t.path("mine/a.py"), "/home/anna/raft/b.go", "/scratch/c.log"]
+    printing = f"\\1        print({kept!r}, *{local!r}, file=__import__('sys').stderr)\n"
+    source = t.read("mine/raft.py")
+    t.write("mine/raft.py", re.sub(r"(def _on_request_vote\(.*\n)", printing, source))
+    t.write("work/a.scenario", "cluster 3\nelect n1\n")
+    os.mkdir(t.path("tmp"))
+    t.wavetank(
+        *("run", "--engine", f"python3 {t.path('mine/main.py')}", "a.scenario"),
+        cwd=t.path("work"),
+        env={"HOME": "/home/anna", "TMPDIR": t.path("tmp")},
+    ).expect(0)
+    assert f"{kept} …/a.py …/b.go /scratch/c.log" in t.read("work/out/json/a.trace.jsonl")
 
 
 def draw(t, trace):

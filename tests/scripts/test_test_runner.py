@@ -1,4 +1,5 @@
 """tools/test, .ci/run and the long check every-case, in small example projects."""
+
 import os
 import re
 import shutil
@@ -15,8 +16,10 @@ SETUPS = "".join(re.findall(r"add_test_setup\(.*?\)\n", MESON_BUILD, re.S))
 
 
 def shell_test(name, script, protocol="tap", more=""):
-    return (f"test('{name}', find_program('sh'), protocol: '{protocol}', suite: 'cli', {more}\n"
-            f"  args: ['-c', '''{script}'''])\n")
+    return (
+        f"test('{name}', find_program('sh'), protocol: '{protocol}', suite: 'cli', {more}\n"
+        f"  args: ['-c', '''{script}'''])\n"
+    )
 
 
 def tap(name, *lines, code=0):
@@ -33,18 +36,27 @@ def checkout(t, tests, languages=""):
         pytest.skip("meson is not in PATH")
     t.write("meson.build", f"project('example'{languages})\n{SETUPS}{tests}")
     shutil.copytree(Path(ROOT, "tools/testing"), t.path("tools/testing"), dirs_exist_ok=True)
-    for path in ("tools/test", ".ci/run", "tests/long/every-case", "tests/long/coverage",
-                 "tests/systems/long_check.sh"):
+    for path in (
+        "tools/test",
+        ".ci/run",
+        "tests/long/every-case",
+        "tests/long/coverage",
+        "tests/systems/long_check.sh",
+    ):
         shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
-    t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() +
-            b"need() { :; }\nmissing_packages() { :; }\n")
+    t.write(
+        "tools/common.sh",
+        Path(ROOT, "tools/common.sh").read_bytes() + b"need() { :; }\nmissing_packages() { :; }\n",
+    )
 
 
 def run(t, script, *args, **variables):
-    env = t.environment(PATH=f"{t.path('bin')}:{os.environ['PATH']}", WAVETANK_CACHE=t.path("kept"),
-                        **variables)
-    done = subprocess.run([t.path(script), *args], env=env, capture_output=True, text=True,
-                          check=False)
+    env = t.environment(
+        PATH=f"{t.path('bin')}:{os.environ['PATH']}", WAVETANK_CACHE=t.path("kept"), **variables
+    )
+    done = subprocess.run(
+        [t.path(script), *args], env=env, capture_output=True, text=True, check=False
+    )
     return Result((script, *args), done.returncode, done.stdout, done.stderr, 0)
 
 
@@ -67,42 +79,85 @@ def stages(result):
 
 @pytest.mark.slow
 def test_cases_are_counted_and_each_skip_is_named(t):
-    r = run_tests(t, GOOD + "".join([
-        tap("mixed", "1..3", "ok 1 - runs", "ok 2 - needs Go # SKIP no Go", r"ok 3 - a \# SKIP"),
-        tap("only skips", "1..2", "ok 1 - one # SKIP no Java", "ok 2 - two # skip"),
-        tap("plan at the end", "ok 1 - unit", "ok 2 - unit", "1..2"),
-        tap("no plan", "1..0 # SKIP no nm"),
-        shell_test("page", "echo skipped: no jq; exit 77", "exitcode"),
-    ]))
+    r = run_tests(
+        t,
+        GOOD
+        + "".join(
+            [
+                tap(
+                    "mixed",
+                    "1..3",
+                    "ok 1 - runs",
+                    "ok 2 - needs Go # SKIP no Go",
+                    r"ok 3 - a \# SKIP",
+                ),
+                tap("only skips", "1..2", "ok 1 - one # SKIP no Java", "ok 2 - two # skip"),
+                tap("plan at the end", "ok 1 - unit", "ok 2 - unit", "1..2"),
+                tap("no plan", "1..0 # SKIP no nm"),
+                shell_test("page", "echo skipped: no jq; exit 77", "exitcode"),
+            ]
+        ),
+    )
     expect_end(r, 0, "5 passed, 0 failed, 5 skipped")
-    check(sorted(section(r, "Skipped")) == [f"{line} [build-test]" for line in [
-        "mixed: needs Go: no Go", "no plan: no nm", "only skips: one: no Java",
-        "only skips: two: no reason given", "page: no jq"]], r.story())
+    check(
+        sorted(section(r, "Skipped"))
+        == [
+            f"{line} [build-test]"
+            for line in [
+                "mixed: needs Go: no Go",
+                "no plan: no nm",
+                "only skips: one: no Java",
+                "only skips: two: no reason given",
+                "page: no jq",
+            ]
+        ],
+        r.story(),
+    )
     r.expect(0, not_out="== Failures")
 
 
 @pytest.mark.slow
 @pytest.mark.long
 def test_failed_cases_are_repeated_before_the_counts(t):
-    r = run_tests(t, GOOD + "".join([
-        tap("cases", "1..3", "ok 1 - first", "not ok 2 - second", "# too wide", "not ok 3 - third",
-            code=1),
-        shell_test("program", "echo last words >&2; exit 3", "exitcode"),
-    ]))
+    r = run_tests(
+        t,
+        GOOD
+        + "".join(
+            [
+                tap(
+                    "cases",
+                    "1..3",
+                    "ok 1 - first",
+                    "not ok 2 - second",
+                    "# too wide",
+                    "not ok 3 - third",
+                    code=1,
+                ),
+                shell_test("program", "echo last words >&2; exit 3", "exitcode"),
+            ]
+        ),
+    )
     expect_end(r, 1, "2 passed, 3 failed, 0 skipped")
     failures = "\n".join(section(r, "Failures"))
-    for text in ("build-test: cases: second\n    # too wide\nbuild-test: cases: third",
-                 "build-test: program\n    last words\n"):
+    for text in (
+        "build-test: cases: second\n    # too wide\nbuild-test: cases: third",
+        "build-test: program\n    last words\n",
+    ):
         check(text in failures, r.story())
 
 
 @pytest.mark.slow
 def test_a_failure_outside_the_cases_counts(t):
-    checkout(t, "".join([
-        tap("leaks at the exit", "1..1", "ok 1 - fine", code=99),
-        tap("ends early", "1..3", "not ok 1 - bad", code=1),
-        shell_test("hangs", "echo 1..1; exec sleep 600", more="timeout: 1,"),
-    ]))
+    checkout(
+        t,
+        "".join(
+            [
+                tap("leaks at the exit", "1..1", "ok 1 - fine", code=99),
+                tap("ends early", "1..3", "not ok 1 - bad", code=1),
+                shell_test("hangs", "echo 1..1; exec sleep 600", more="timeout: 1,"),
+            ]
+        ),
+    )
     t.write("meson.build", re.sub(r"multiplier: \d+", "multiplier: 1", t.read("meson.build")))
     r = run(t, "tools/test", "--quick")
     expect_end(r, 1, "1 passed, 4 failed, 0 skipped")
@@ -116,10 +171,14 @@ def test_a_package_that_cannot_be_installed_is_named_and_the_other_cases_run(t, 
     """apt has no tmux here.  Only root can install perl."""
     checkout(t, GOOD + shell_test("screen", "echo skipped: no tmux; exit 77", "exitcode"))
     shutil.copytree(Path(ROOT, "tools/install"), t.path("tools/install"))
-    t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() + b"""
+    t.write(
+        "tools/common.sh",
+        Path(ROOT, "tools/common.sh").read_bytes()
+        + b"""
 installed() { case $1 in tmux | perl) [ -f "has-$1" ] ;; esac; }
 again() { "$@"; }
-""")
+""",
+    )
     stub(t, "bin/id", f"echo {user}")
     stub(t, "bin/sudo", "exit 1")
     stub(t, "bin/dpkg-query")
@@ -146,8 +205,12 @@ def test_a_project_without_tests_fails(t):
 
 def ci_checkout(t, lint="", storm=""):
     # The nested run must see no trace of the outer one.
-    checkout(t, shell_test("good", 'test -z "$WAVETANK_STAGES"', "exitcode") +
-             "configure_file(input: 'program', output: 'wavetank', copy: true)\n", ", 'c'")
+    checkout(
+        t,
+        shell_test("good", 'test -z "$WAVETANK_STAGES"', "exitcode")
+        + "configure_file(input: 'program', output: 'wavetank', copy: true)\n",
+        ", 'c'",
+    )
     stub(t, "program", storm)
     stub(t, "bin/npm", "exit 1")
     stub(t, "tools/lint", lint)
@@ -159,22 +222,48 @@ def test_ci_prints_the_time_of_each_stage_and_counts_failed_ones(t):
     ci_checkout(t, storm="exit 1")
     r = run(t, ".ci/run")
     expect_end(r, 1, "2 passed, 1 failed, 0 skipped")
-    check(stages(r) == [
-        "Linters", "Packages", "Fetching Mermaid",
-        "Building without sanitizers (build-test)", "Testing without sanitizers",
-        "Random runs (findings go to build-test/found) (failed)",
-        "Building with ASan and UBSan (build-sanitize)", "Testing with ASan and UBSan", "in total",
-    ], r.story())
+    check(
+        stages(r)
+        == [
+            "Linters",
+            "Packages",
+            "Fetching Mermaid",
+            "Building without sanitizers (build-test)",
+            "Testing without sanitizers",
+            "Random runs (findings go to build-test/found) (failed)",
+            "Building with ASan and UBSan (build-sanitize)",
+            "Testing with ASan and UBSan",
+            "in total",
+        ],
+        r.story(),
+    )
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("part", "titles"), [
-    ("lint", ["Linters"]),
-    ("plain", ["Packages", "Fetching Mermaid", "Building without sanitizers (build-test)",
-               "Testing without sanitizers", "Random runs (findings go to build-test/found)"]),
-    ("sanitizers", ["Packages", "Building with ASan and UBSan (build-sanitize)",
-                    "Testing with ASan and UBSan"]),
-])
+@pytest.mark.parametrize(
+    ("part", "titles"),
+    [
+        ("lint", ["Linters"]),
+        (
+            "plain",
+            [
+                "Packages",
+                "Fetching Mermaid",
+                "Building without sanitizers (build-test)",
+                "Testing without sanitizers",
+                "Random runs (findings go to build-test/found)",
+            ],
+        ),
+        (
+            "sanitizers",
+            [
+                "Packages",
+                "Building with ASan and UBSan (build-sanitize)",
+                "Testing with ASan and UBSan",
+            ],
+        ),
+    ],
+)
 def test_ci_runs_one_part_alone(t, part, titles):
     ci_checkout(t)
     r = run(t, ".ci/run", part).expect(0)
@@ -236,7 +325,8 @@ def every_case(t, tests):
 @pytest.mark.long
 def test_the_long_check_fails_for_any_case_that_never_runs(t):
     every_case(t, tap("new test", "1..2", "ok 1 - one", "ok 2 - two # SKIP no Zig")).expect(
-        1, out=["never ran: new test: two: no Zig", "1 never ran"])
+        1, out=["never ran: new test: two: no Zig", "1 never ran"]
+    )
 
 
 @pytest.mark.slow
@@ -256,8 +346,10 @@ def test_the_long_check_fails_if_the_run_with_coverage_fails(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_the_long_check_fails_for_a_collected_case_without_a_result(t):
-    t.write("tests/cli/test_lost.py", 'import os\nif "BUILD" not in os.environ:\n'
-                                      "    def test_lost(): pass\n")
+    t.write(
+        "tests/cli/test_lost.py",
+        'import os\nif "BUILD" not in os.environ:\n    def test_lost(): pass\n',
+    )
     every_case(t, GOOD).expect(1, out="test_lost.py::test_lost: it has no result")
 
 
@@ -266,8 +358,11 @@ def test_the_long_check_fails_for_a_collected_case_without_a_result(t):
 def test_the_long_check_repeats_no_case_that_has_passed_on_this_commit(t):
     gate_checkout(t, shell_test("unit", f"echo unit >>{t.path('ran')}", "exitcode"))
     case = 'def test_{0}(): print("{0}", file=open("ran", "a"))\n'.format
-    t.write("tests/cli/test_some.py", f"import pytest\n{case('fast')}@pytest.mark.slow\n"
-            f"{case('slow')}@pytest.mark.slow\n@pytest.mark.long\n{case('long')}")
+    t.write(
+        "tests/cli/test_some.py",
+        f"import pytest\n{case('fast')}@pytest.mark.slow\n"
+        f"{case('slow')}@pytest.mark.slow\n@pytest.mark.long\n{case('long')}",
+    )
     t.write(".gitignore", "*\n")
     commit = "git init -q; git -c user.name=t -c user.email=t@t.invalid commit --allow-empty -m t"
     subprocess.run(commit, shell=True, cwd=t.folder, check=True)
@@ -307,8 +402,12 @@ int main(void)
 
 def python_tests(t, cases, name="test_example.py"):
     """Writes one test file with our configuration, and returns the Meson test that runs it."""
-    for path in (".pytest.ini", "tests/conftest.py", "tests/support/harness.py",
-                 "tests/support/build_folder.py"):
+    for path in (
+        ".pytest.ini",
+        "tests/conftest.py",
+        "tests/support/harness.py",
+        "tests/support/build_folder.py",
+    ):
         t.write(path, Path(ROOT, path).read_bytes())
     t.write(f"tests/cli/{name}", cases)
     return f"""test('pytest', find_program('{sys.executable}'),
@@ -321,21 +420,30 @@ def python_tests(t, cases, name="test_example.py"):
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize(("options", "counts", "left_out"), [
-    ([], "2 passed, 0 failed, 1 skipped", "The cases that are marked slow, and sanitizers"),
-    (["--quick"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
-    (["--mermaid"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
-    (["--all"], "4 passed, 0 failed, 1 skipped", None),
-], ids=["default", "quick", "mermaid", "all"])
+@pytest.mark.parametrize(
+    ("options", "counts", "left_out"),
+    [
+        ([], "2 passed, 0 failed, 1 skipped", "The cases that are marked slow, and sanitizers"),
+        (["--quick"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
+        (["--mermaid"], "4 passed, 0 failed, 1 skipped", "Sanitizers"),
+        (["--all"], "4 passed, 0 failed, 1 skipped", None),
+    ],
+    ids=["default", "quick", "mermaid", "all"],
+)
 def test_the_options_choose_the_cases_and_what_is_left_out_is_named(t, options, counts, left_out):
     if subprocess.run(["pkg-config", "--exists", "check"], check=False).returncode:
         pytest.skip("Check is not installed")
     t.write("unit.c", UNIT_TEST)
     t.write("tests/suite.h", Path(ROOT, "tests/suite.h").read_bytes())
     stub(t, "bin/npm", "exit 1")
-    checkout(t, python_tests(t, CASES) + """test('unit', executable('unit', 'unit.c',
+    checkout(
+        t,
+        python_tests(t, CASES)
+        + """test('unit', executable('unit', 'unit.c',
         dependencies: dependency('check')), protocol: 'tap',
-        env: ['CK_TAP_LOG_FILE_NAME=-', 'CK_VERBOSITY=silent'])""", ", 'c'")
+        env: ['CK_TAP_LOG_FILE_NAME=-', 'CK_VERBOSITY=silent'])""",
+        ", 'c'",
+    )
     r = run(t, "tools/test", *options)
     expect_end(r, 0, counts)
     sentences = [f"{left_out}. To run them: ./tools/test --all"] if left_out else []
@@ -351,7 +459,6 @@ def test_after_the_demo_the_product_is_not_compiled_again(t):
     targets = "program = executable('wavetank', 'main.c')\nalias_target('libraries', program)\n"
     checkout(t, targets + "test('runs', program)\n", ", 'c'")
     shutil.copy(Path(ROOT, "tools/demo"), t.path("tools/demo"))
-    os.makedirs(t.path("out/svg"))
     run(t, "tools/demo").expect(0)
 
     def objects():
@@ -370,7 +477,6 @@ def test_the_demo_chooses_a_level_of_optimization_only_for_a_new_folder(t):
     targets = "program = executable('wavetank', 'main.c')\nalias_target('libraries', program)\n"
     checkout(t, targets, ", 'c'")
     shutil.copy(Path(ROOT, "tools/demo"), t.path("tools/demo"))
-    os.makedirs(t.path("out/svg"))
     run(t, "tools/demo").expect(0)
     assert " -Og " in t.read("build/compile_commands.json")
     subprocess.run(["meson", "configure", t.path("build"), "--buildtype=release"], check=True)
@@ -393,11 +499,15 @@ def test_a_failed_python_case_is_named_and_only_its_folder_is_kept(t):
 
 @pytest.mark.slow
 @pytest.mark.long
-@pytest.mark.parametrize(("cases", "named"), [
-    ("import nothing_of_this_name\n", "build-test: tests/cli/test_example.py"),
-    ("import os\ndef test_exits(): os._exit(3)\n", "build-test: pytest"),
-    ("", "build-test: pytest"),
-], ids=["cannot be imported", "ends pytest", "has no case"])
+@pytest.mark.parametrize(
+    ("cases", "named"),
+    [
+        ("import nothing_of_this_name\n", "build-test: tests/cli/test_example.py"),
+        ("import os\ndef test_exits(): os._exit(3)\n", "build-test: pytest"),
+        ("", "build-test: pytest"),
+    ],
+    ids=["cannot be imported", "ends pytest", "has no case"],
+)
 def test_a_broken_python_file_counts_as_a_failure(t, cases, named):
     r = run_tests(t, GOOD + python_tests(t, cases))
     expect_end(r, 1, "1 passed, 1 failed, 0 skipped")
@@ -406,8 +516,14 @@ def test_a_broken_python_file_counts_as_a_failure(t, cases, named):
 
 def run_pytest(t, *args, **variables):
     env = t.environment(PYTEST_DISABLE_PLUGIN_AUTOLOAD="1", ROOT=None, TMPDIR=t.folder, **variables)
-    done = subprocess.run([sys.executable, "-m", "pytest", "-rs", *args], cwd=t.folder, env=env,
-                          capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [sys.executable, "-m", "pytest", "-rs", *args],
+        cwd=t.folder,
+        env=env,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     return Result(args, done.returncode, done.stdout, done.stderr, 0)
 
 

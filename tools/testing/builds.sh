@@ -20,7 +20,8 @@ fetch_mermaid() {
 
 build_tests() { # FOLDER OPTION…
     if [ "$1" = build ]; then configure_product; else configure_tests "$@"; fi || return
-    compile "$1" all meson-test-prereq
+    # Meson has this target from 0.63 on.  Before that, `all` has the tests' programs too.
+    if grep -q meson-test-prereq "$1/build.ninja"; then compile "$1" all meson-test-prereq; else compile "$1" all; fi
 }
 
 build_webassembly() { # FOLDER

@@ -46,8 +46,8 @@ bool folder_place_remove(int parent, const char *name)
         return true;
     if (fstatat(parent, name, &info, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISDIR(info.st_mode))
         return false;
-    if ((info.st_mode & S_IRWXU) != S_IRWXU)
-        fchmodat(parent, name, S_IRWXU, 0);
+    if ((info.st_mode & S_IRWXU) != S_IRWXU && fchmodat(parent, name, S_IRWXU, 0) != 0)
+        return unlinkat(parent, name, AT_REMOVEDIR) == 0; /* it may be empty */
     empty_folder(parent, name);
     return unlinkat(parent, name, AT_REMOVEDIR) == 0;
 }

@@ -338,7 +338,7 @@ static void read_stale(docs *d, const outputs *made)
         files_list written = {0};
         d->pages.place = s->place;
         s->made =
-            t && outputs_write(d->pages.out, s->place, t, &outputs_metadata, &written, &error);
+            t && outputs_write(d->pages.out, s->place, t, &formats[FORMAT_METADATA], &written, &error);
         for (uint32_t k = 0; s->made && k < made->n; k++)
             s->made =
                 outputs_write(d->pages.out, s->place, t, made->wanted[k], &written, &error);
@@ -635,6 +635,7 @@ static int generate(const cmd_args *args, const char *out, given_engines *engine
         make_pages(&d);
     if (args->value[INTO] && d.n && !cmd_interrupted)
         cmd_worsen(&d.code, place_pages(&d, args));
+    pages_print_kept();
     if (cmd_interrupted)
         cmd_worsen(&d.code, CMD_INTERRUPTED);
     docs_free(&d);

@@ -18,6 +18,17 @@ static bool keep_bytes(const sim_text *bytes, sim_text *kept, files_error *error
     return files_create(kept->at, bytes->at, bytes->len, error);
 }
 
+static files_list kept_pages; /* that have not been named yet */
+
+void pages_print_kept(void)
+{
+    sim_text line = sim_text_of("");
+    outputs_say_paths(
+        "replaced pages that list scenarios, and kept their old text as:", &kept_pages, &line);
+    (void)fputs(line.at, stderr);
+    sim_text_free(&line);
+}
+
 static bool keep_old_page(const char *out, const char *folder, const char *path,
                           files_error *error)
 {
@@ -31,7 +42,7 @@ static bool keep_old_page(const char *out, const char *folder, const char *path,
     const bool good =
         files_read_output(path, INT32_MAX, &bytes, error) && keep_bytes(&bytes, &kept, error);
     if (good)
-        cmd_message("the old text of %s is kept as %s", path, kept.at);
+        files_list_add(&kept_pages, kept.at);
     sim_text_free(&bytes);
     sim_text_free(&kept);
     return good;

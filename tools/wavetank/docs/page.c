@@ -124,7 +124,7 @@ bool pages_is_whole(const pages *p, const char *place)
 {
     sim_text path = {0};
     sim_text text = sim_text_of("");
-    outputs_path(p->out, outputs_metadata.kind, place, outputs_metadata.ending, &path);
+    outputs_path(p->out, formats[FORMAT_METADATA].kind, place, formats[FORMAT_METADATA].ending, &path);
     const bool has_metadata = files_exists(path.at);
     outputs_path(p->out, pages_rst.kind, place, pages_rst.ending, &path);
     const bool is_whole = has_metadata && !files_irregular_kind(path.at) &&

@@ -68,6 +68,8 @@ bool pages_is_list(const pages *p, const char *place);
  * then tells whether it was edited.  It is replaced in any case, and its old bytes are kept as
  * OUT/replaced/NAME.old, unless a record knows them.  `path` begins with `folder`. */
 
+/* Names the copies on standard error. */
+void pages_print_kept(void);
 /* Only the pages in OUT itself are recorded. */
 bool pages_write_list(const char *out, const char *folder, const char *path, const sim_text *page,
                       files_error *error);

@@ -34,7 +34,7 @@ static void add_outage(const pages *p, const char *name, json_t *metadata)
 bool pages_add(const pages *p, const char *name, pages_list *list)
 {
     sim_text path = {0};
-    outputs_path(p->out, outputs_metadata.kind, name, outputs_metadata.ending, &path);
+    outputs_path(p->out, formats[FORMAT_METADATA].kind, name, formats[FORMAT_METADATA].ending, &path);
     json_t *metadata = json_load_file(path.at, 0, NULL);
     sim_text_free(&path);
     if (!metadata)

@@ -39,9 +39,10 @@ static const char purpose[] =
     "To begin:\n";
 
 static const char first_steps[] =
-    "  wavetank new first                      writes first.scenario\n"
-    "  wavetank run --svg first.scenario       runs it, and draws it below out/svg\n"
-    "  wavetank replay --step first.scenario   steps through it\n";
+    "  wavetank new first                           writes first.scenario\n"
+    "  wavetank render first.scenario -o first.svg  draws it\n"
+    "  wavetank run first.scenario                  checks its expectations\n"
+    "  wavetank replay --step first.scenario        steps through it\n";
 
 static void add_summary(const char *title, const cmd *c, sim_text *out)
 {

@@ -13,132 +13,85 @@ static const formats_limit png_limit = {"a PNG", .pixels = 16382};
 /* 14,400 points: ISO 32000-1, C.2. */
 static const formats_limit pdf_limit = {"a page of a PDF", .pixels = 19200};
 static const formats_limit mermaid_limit = {"Mermaid", .characters = 50000};
-/* A little below its 4,096, which it would otherwise reach by rounding. */
-static const formats_limit plantuml_limit = {"PlantUML", .cut_at = 4090};
+/* It cuts at 4,096 pixels, and adds margins after it has scaled. */
+static const formats_limit plantuml_limit = {"PlantUML", .scaled_to = 4000};
 
-const outputs_export outputs_metadata = {"metadata", ".json", .whole = trace_export_metadata,
-                                         .typed = true},
-                     outputs_svg = {"svg", ".svg", .draw = trace_export_pictures,
-                                    .typed = true},
-                     outputs_png = {"png", ".png", .convert = png_draw, .from = &outputs_svg,
-                                    .limit = &png_limit},
-                     outputs_logs = {"logs", ".svg", .draw = trace_export_logs, .paged = true,
-                                     .typed = true},
-                     outputs_timeline = {"timeline", ".svg", .draw = trace_export_timeline,
-                                         .paged = true, .typed = true},
-                     outputs_plantuml = {"plantuml", ".puml",
-                                         .draw = trace_export_plantuml_with,
-                                         .limit = &plantuml_limit, .typed = true},
-                     outputs_text = {.ending = ".txt"}; /* outputs_put_text() makes it */
-static const outputs_export pdf = {NULL, ".pdf", .convert = png_draw_as_pdf,
-                                   .from = &outputs_svg, .limit = &pdf_limit},
-                            html = {"html", ".html", .whole = page_of_trace, .typed = true},
-                            csv = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
-                            digest_csv = {"digest_csv", ".csv",
-                                          .whole = trace_export_digest_csv, .typed = true},
-                            plantuml_svg = {"plantuml", ".svg", .convert = plantuml_draw,
-                                            .from = &outputs_plantuml},
-                            mermaid = {"mermaid", ".mmd", .draw = trace_export_mermaid_with,
-                                       .limit = &mermaid_limit, .typed = true},
-                            shiviz = {"shiviz", ".log", .whole = trace_export_shiviz,
-                                      .typed = true, .needs_option = true},
-                            chrome = {"chrome", ".json", .whole = trace_export_chrome,
-                                      .typed = true, .needs_option = true};
+/* clang-format off */
+const outputs_export formats[FORMATS] = {
+    [FORMAT_SVG] = {"svg", ".svg", .draw = trace_export_pictures, .typed = true},
+    [FORMAT_PNG] = {"png", ".png", .convert = png_draw, .from = &formats[FORMAT_SVG],
+        .limit = &png_limit},
+    [FORMAT_PDF] = {NULL, ".pdf", .convert = png_draw_as_pdf, .from = &formats[FORMAT_SVG],
+        .limit = &pdf_limit},
+    [FORMAT_MERMAID] = {"mermaid", ".mmd", .draw = trace_export_mermaid_with,
+        .limit = &mermaid_limit, .typed = true},
+    [FORMAT_PLANTUML] = {"plantuml", ".puml", .draw = trace_export_plantuml_with,
+        .limit = &plantuml_limit, .typed = true},
+    [FORMAT_PLANTUML_SVG] = {"plantuml", ".svg", .convert = plantuml_draw,
+        .from = &formats[FORMAT_PLANTUML]},
+    [FORMAT_TEXT] = {.ending = ".txt"}, /* outputs_put_text() makes it */
+    [FORMAT_CSV] = {"csv", ".csv", .whole = trace_export_csv, .typed = true},
+    [FORMAT_DIGEST_CSV] = {"digest_csv", ".csv", .whole = trace_export_digest_csv,
+        .typed = true},
+    [FORMAT_HTML] = {"html", ".html", .whole = page_of_trace, .typed = true},
+    [FORMAT_CHROME] = {"chrome", ".json", .whole = trace_export_chrome, .typed = true,
+        .needs_option = true},
+    [FORMAT_SHIVIZ] = {"shiviz", ".log", .whole = trace_export_shiviz, .typed = true,
+        .needs_option = true},
 
-/* --png converts these pictures too, if they are wanted. */
-static const outputs_export logs_png = {"logs",
-                                        ".png",
-                                        .convert = png_draw,
-                                        .from = &outputs_logs,
-                                        .limit = &png_limit,
-                                        .paged = true},
-                            timeline_png = {"timeline",          ".png",
-                                            .convert = png_draw, .from = &outputs_timeline,
-                                            .limit = &png_limit, .paged = true};
+    [FORMAT_METADATA] = {"metadata", ".json", .whole = trace_export_metadata, .typed = true},
+    [FORMAT_LOGS] = {"logs", ".svg", .draw = trace_export_logs, .paged = true, .typed = true},
+    [FORMAT_LOGS_PNG] = {"logs", ".png", .convert = png_draw, .from = &formats[FORMAT_LOGS],
+        .limit = &png_limit, .paged = true},
+    [FORMAT_TIMELINE] = {"timeline", ".svg", .draw = trace_export_timeline, .paged = true,
+        .typed = true},
+    [FORMAT_TIMELINE_PNG] = {"timeline", ".png", .convert = png_draw,
+        .from = &formats[FORMAT_TIMELINE], .limit = &png_limit, .paged = true},
 
-/* With --summary, each of these takes the place of its sequence diagrams. */
-const outputs_export outputs_summary = {
-    "summary",     ".svg",        .draw = trace_export_pictures,
-    .paged = true, .typed = true, .summarizes = &outputs_svg};
-static const outputs_export summary_png = {"summary",
-                                           ".png",
-                                           .convert = png_draw,
-                                           .from = &outputs_summary,
-                                           .limit = &png_limit,
-                                           .paged = true,
-                                           .summarizes = &outputs_png},
-                            summary_plantuml = {"summary",
-                                                ".puml",
-                                                .draw = trace_export_plantuml_with,
-                                                .limit = &plantuml_limit,
-                                                .paged = true,
-                                                .typed = true,
-                                                .summarizes = &outputs_plantuml},
-                            summary_plantuml_svg = {"summary",
-                                                    ".puml.svg",
-                                                    .convert = plantuml_draw_apart,
-                                                    .from = &summary_plantuml,
-                                                    .paged = true,
-                                                    .summarizes = &plantuml_svg},
-                            summary_mermaid = {"summary",
-                                               ".mmd",
-                                               .draw = trace_export_mermaid_with,
-                                               .limit = &mermaid_limit,
-                                               .paged = true,
-                                               .typed = true,
-                                               .summarizes = &mermaid};
-
-const outputs_export *const formats_of_folders[] = {&outputs_metadata,
-                                                    &outputs_svg,
-                                                    &outputs_png,
-                                                    &outputs_logs,
-                                                    &logs_png,
-                                                    &outputs_timeline,
-                                                    &timeline_png,
-                                                    &outputs_plantuml,
-                                                    &plantuml_svg,
-                                                    &mermaid,
-                                                    &html,
-                                                    &csv,
-                                                    &digest_csv,
-                                                    &shiviz,
-                                                    &chrome,
-                                                    &outputs_summary,
-                                                    &summary_png,
-                                                    &summary_plantuml,
-                                                    &summary_plantuml_svg,
-                                                    &summary_mermaid,
-                                                    NULL};
-
-const outputs_export *const formats_of_files[] = {
-    &outputs_svg,  &outputs_png,  &pdf, &mermaid,    &outputs_plantuml,
-    &plantuml_svg, &outputs_text, &csv, &digest_csv, &html,
-    &chrome,       &shiviz,       NULL};
+    [FORMAT_SUMMARY] = {"summary", ".svg", .draw = trace_export_pictures, .paged = true,
+        .typed = true, .summarizes = &formats[FORMAT_SVG]},
+    [FORMAT_SUMMARY_PNG] = {"summary", ".png", .convert = png_draw,
+        .from = &formats[FORMAT_SUMMARY], .limit = &png_limit, .paged = true,
+        .summarizes = &formats[FORMAT_PNG]},
+    [FORMAT_SUMMARY_MERMAID] = {"summary", ".mmd", .draw = trace_export_mermaid_with,
+        .limit = &mermaid_limit, .paged = true, .typed = true,
+        .summarizes = &formats[FORMAT_MERMAID]},
+    [FORMAT_SUMMARY_PLANTUML] = {"summary", ".puml", .draw = trace_export_plantuml_with,
+        .limit = &plantuml_limit, .paged = true, .typed = true,
+        .summarizes = &formats[FORMAT_PLANTUML]},
+    [FORMAT_SUMMARY_PLANTUML_SVG] = {"summary", ".puml.svg", .convert = plantuml_draw_apart,
+        .from = &formats[FORMAT_SUMMARY_PLANTUML], .paged = true,
+        .summarizes = &formats[FORMAT_PLANTUML_SVG]},
+};
+/* clang-format on */
 
 const cmd_option outputs_options[] = {
-    {"svg", 0, NULL, "draw a picture of each section", .makes = &outputs_svg},
+    {"svg", 0, NULL, "draw a picture of each section", .makes = &formats[FORMAT_SVG]},
     {"png", 0, NULL, "draw the pictures, and convert them to PNG with rsvg-convert",
-     .makes = &outputs_png},
+     .makes = &formats[FORMAT_PNG]},
     {"summary", 0, NULL,
      "draw the whole run in one sequence diagram; also with --png, --plantuml or --mermaid",
-     .makes = &outputs_summary},
+     .makes = &formats[FORMAT_SUMMARY]},
     {"logs", 0, NULL, "draw all logs after each section in one picture",
-     .makes = &outputs_logs},
+     .makes = &formats[FORMAT_LOGS]},
     {"timeline", 0, NULL, "draw roles, commit index, latencies and outages over time",
-     .makes = &outputs_timeline},
-    {"html", 0, NULL, "write a page to step through the run", .makes = &html},
-    {"csv", 0, NULL, "write a table of every event", .makes = &csv},
+     .makes = &formats[FORMAT_TIMELINE]},
+    {"html", 0, NULL, "write a page to step through the run", .makes = &formats[FORMAT_HTML]},
+    {"csv", 0, NULL, "write a table of every event", .makes = &formats[FORMAT_CSV]},
     {"digest-csv", 0, NULL,
      "write a shorter table, whose only message events are sends and "
      "deliveries",
-     .makes = &digest_csv},
+     .makes = &formats[FORMAT_DIGEST_CSV]},
     {"plantuml", 0, NULL, "write a PlantUML diagram of each section",
-     .makes = &outputs_plantuml},
+     .makes = &formats[FORMAT_PLANTUML]},
     {"plantuml-svg", 0, NULL, "write the PlantUML diagrams, and render each as SVG",
-     .makes = &plantuml_svg},
-    {"mermaid", 0, NULL, "write a Mermaid diagram of each section", .makes = &mermaid},
-    {"shiviz", 0, NULL, "write a log with vector clocks, for ShiViz", .makes = &shiviz},
-    {"chrome", 0, NULL, "write Chrome's trace events, for Perfetto", .makes = &chrome},
+     .makes = &formats[FORMAT_PLANTUML_SVG]},
+    {"mermaid", 0, NULL, "write a Mermaid diagram of each section",
+     .makes = &formats[FORMAT_MERMAID]},
+    {"shiviz", 0, NULL, "write a log with vector clocks, for ShiViz",
+     .makes = &formats[FORMAT_SHIVIZ]},
+    {"chrome", 0, NULL, "write Chrome's trace events, for Perfetto",
+     .makes = &formats[FORMAT_CHROME]},
     {0},
 };
 
@@ -146,15 +99,15 @@ const cmd_option outputs_options[] = {
 
 const outputs_export *formats_by_ending(const char *path)
 {
-    const outputs_export *const *format = formats_of_files;
-    while (*format && !files_ends_in(path, (*format)->ending))
-        format++;
-    return *format;
+    for (const outputs_export *is = formats; is < formats + FORMATS_OF_ONE_FILE; is++)
+        if (files_ends_in(path, is->ending))
+            return is;
+    return NULL;
 }
 
 const char *formats_option(const outputs_export *is)
 {
-    if (is == &outputs_text)
+    if (is == &formats[FORMAT_TEXT])
         return "text";
     const cmd_option *o = outputs_options;
     while (o->name && o->makes != is)
@@ -164,12 +117,11 @@ const char *formats_option(const outputs_export *is)
 
 void formats_put_endings(sim_text *out)
 {
-    for (const outputs_export *const *format = formats_of_files; *format; format++) {
-        const outputs_export *is = *format;
+    for (const outputs_export *is = formats; is < formats + FORMATS_OF_ONE_FILE; is++) {
         if (formats_by_ending(is->ending) != is)
             continue;
-        if (format != formats_of_files)
-            sim_text_put(out, format[1] ? ", " : ", or ");
+        if (is != formats)
+            sim_text_put(out, is + 1 < formats + FORMATS_OF_ONE_FILE ? ", " : ", or ");
         sim_text_put(out, is->ending);
         if (is->needs_option)
             sim_text_format(out, " with --%s", formats_option(is));
@@ -206,10 +158,10 @@ void formats_warn_of_length(const outputs_export *is, const char *what, const si
 
 void formats_prevent_cut(const outputs_export *is, sim_text *drawn)
 {
-    if (!is->limit || !is->limit->cut_at || !drawn->len)
+    if (!is->limit || !is->limit->scaled_to || !drawn->len)
         return;
     const int first_line = (int)strcspn(drawn->at, "\n");
-    const uint32_t pixels = is->limit->cut_at;
+    const uint32_t pixels = is->limit->scaled_to;
     sim_text scaled =
         sim_text_formatted("%.*s\nscale max %" PRIu32 "*%" PRIu32 "%s", first_line, drawn->at,
                            pixels, pixels, drawn->at + first_line);

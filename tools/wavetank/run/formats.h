@@ -15,12 +15,12 @@ typedef struct formats_limit {
     const char *reader;
     uint32_t pixels; /* of each side of the SVG that is converted; a larger one is refused */
     uint32_t characters; /* a longer text gets a warning, because the reader can allow more */
-    uint32_t cut_at;     /* PlantUML cuts at so many pixels, so the text asks it to scale */
+    uint32_t scaled_to;  /* PlantUML would cut a larger picture, so the text asks it to scale */
 } formats_limit;
 
 typedef struct outputs_export {
-    const char *kind;   /* OUT/KIND/NAME + ending; NULL: it is only written as one file */
-    const char *ending; /* of several rows with one ending, the first needs no option */
+    const char *kind; /* OUT/KIND/NAME + ending; NULL: it is only written as one file */
+    const char *ending;
     /* One of these makes it: a file for the whole trace; one for each section, NAME_N + ending;
      * or another program, when all is there, of the files of another export. */
     bool (*whole)(const trace *t, trace_sink sink);
@@ -34,13 +34,35 @@ typedef struct outputs_export {
     const struct outputs_export *summarizes; /* whose place it takes with --summary, or NULL */
 } outputs_export;
 
-extern const outputs_export outputs_metadata, outputs_svg, outputs_png, outputs_logs,
-    outputs_timeline, outputs_summary, outputs_plantuml, outputs_text;
+/* Of two formats of one file with the same ending, the ending alone means the first. */
+enum {
+    FORMAT_SVG,
+    FORMAT_PNG,
+    FORMAT_PDF,
+    FORMAT_MERMAID,
+    FORMAT_PLANTUML,
+    FORMAT_PLANTUML_SVG,
+    FORMAT_TEXT,
+    FORMAT_CSV,
+    FORMAT_DIGEST_CSV,
+    FORMAT_HTML,
+    FORMAT_CHROME,
+    FORMAT_SHIVIZ,
+    FORMATS_OF_ONE_FILE, /* `render -o FILE` can write those above */
+    FORMAT_METADATA = FORMATS_OF_ONE_FILE,
+    FORMAT_LOGS,
+    FORMAT_LOGS_PNG,
+    FORMAT_TIMELINE,
+    FORMAT_TIMELINE_PNG,
+    FORMAT_SUMMARY,
+    FORMAT_SUMMARY_PNG,
+    FORMAT_SUMMARY_MERMAID,
+    FORMAT_SUMMARY_PLANTUML,
+    FORMAT_SUMMARY_PLANTUML_SVG,
+    FORMATS
+};
+extern const outputs_export formats[FORMATS];
 extern const cmd_option outputs_options[]; /* each asks for a row; ends with {0} */
-
-/* Each of these lists ends with NULL. */
-extern const outputs_export *const formats_of_folders[]; /* all rows that have a `kind` */
-extern const outputs_export *const formats_of_files[];   /* what `render -o FILE` can write */
 
 /* The first format of one file that has the path's ending, or NULL. */
 const outputs_export *formats_by_ending(const char *path);

@@ -112,14 +112,15 @@ static int draw_plot(const run_settings *s, const char *name, const measurement 
 static int draw(const run_settings *s, const char *name, const measurement *m,
                 files_list *drawn)
 {
-    outputs_export as_plot = outputs_timeline;
+    outputs_export as_plot = formats[FORMAT_TIMELINE];
     as_plot.kind = "measures";
     if (m->series_n == 1 && m->series->trace_path)
         return draw_timeline(s, m->series, name, &as_plot, drawn);
     int code = draw_plot(s, name, m, drawn);
     for (const measure_series *series = m->series; series < m->series + m->series_n; series++)
         if (series->trace_path && !series->variable && code == CMD_OK)
-            code = draw_timeline(s, series, series->trace_name, &outputs_timeline, drawn);
+            code =
+                draw_timeline(s, series, series->trace_name, &formats[FORMAT_TIMELINE], drawn);
     return code;
 }
 

@@ -71,9 +71,9 @@ static bool read_theme(const char *name, trace_picture_theme *theme)
 
 static const outputs_export *summary_of(const outputs_export *is)
 {
-    for (const outputs_export *const *x = formats_of_folders; *x; x++)
-        if ((*x)->summarizes == is)
-            return *x;
+    for (const outputs_export *x = formats; x < formats + FORMATS; x++)
+        if (x->summarizes == is)
+            return x;
     return is;
 }
 
@@ -86,17 +86,17 @@ static void want_summaries(outputs *o)
     for (uint32_t i = 0; i < asked.n; i++)
         has_format |= summary_of(asked.wanted[i]) != asked.wanted[i];
     for (uint32_t i = 0; i < asked.n; i++)
-        if (asked.wanted[i] != &outputs_summary || !has_format)
+        if (asked.wanted[i] != &formats[FORMAT_SUMMARY] || !has_format)
             outputs_want(o, summary_of(asked.wanted[i]));
 }
 
 /* --png converts the pictures of --logs and --timeline too. */
 static void want_other_pngs(outputs *o)
 {
-    for (const outputs_export *const *x = formats_of_folders; *x; x++)
-        if ((*x)->convert == outputs_png.convert && !(*x)->summarizes &&
-            place_of(o, (*x)->from) < o->n)
-            outputs_want(o, *x);
+    for (const outputs_export *x = formats; x < formats + FORMATS; x++)
+        if (x->convert == formats[FORMAT_PNG].convert && !x->summarizes &&
+            place_of(o, x->from) < o->n)
+            outputs_want(o, x);
 }
 
 bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
@@ -117,13 +117,13 @@ bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args)
             !read_theme(args->value[i], &o->picture.theme))
             return false;
     }
-    if (place_of(o, &outputs_png) < o->n)
+    if (place_of(o, &formats[FORMAT_PNG]) < o->n)
         want_other_pngs(o);
-    o->summary = place_of(o, &outputs_summary) < o->n;
+    o->summary = place_of(o, &formats[FORMAT_SUMMARY]) < o->n;
     if (o->summary)
         want_summaries(o);
     if (!o->n && !o->text && (o->picture.all || o->picture.medium || o->picture.theme))
-        outputs_want(o, &outputs_svg);
+        outputs_want(o, &formats[FORMAT_SVG]);
     return true;
 }
 
@@ -180,11 +180,11 @@ static int check_limit(const outputs_export *is, const files_list *drawn, files_
     int code = CMD_OK;
     for (size_t i = 0; i < drawn->n; i++) {
         sim_text text = {0};
-        if (is->limit && !is->limit->cut_at && !files_is_stream(drawn->at[i]))
+        if (is->limit && !is->limit->scaled_to && !files_is_stream(drawn->at[i]))
             (void)files_read_output(drawn->at[i], INT32_MAX, &text, &(files_error){0});
         formats_warn_of_length(is, drawn->at[i], &text);
         if (formats_is_too_large(is, &text))
-            code = cmd_mistake("use it as it is, or let `render --for slide` divide it into pages",
+            code = cmd_mistake("use the SVG, which has no such limit",
                                "%s is too tall for %s", drawn->at[i], is->limit->reader);
         else
             files_list_add(fitting, drawn->at[i]);
@@ -298,7 +298,7 @@ static bool write_page(const char *out, const char *path, const outputs_export *
 static bool write_whole(const char *out, const char *path, const outputs_export *is, const trace *t,
                         files_error *error)
 {
-    if (is == &outputs_metadata)
+    if (is == &formats[FORMAT_METADATA])
         return write_metadata(out, path, t, error);
     if (stamp_fits(path))
         return write_page(out, path, is, t, error);
@@ -373,7 +373,7 @@ static bool is_suffix_of(const outputs_export *is, const char *suffix)
     const char *rest = after_number(suffix, is->paged ? ".page" : "_");
     if (rest == suffix && !is->paged)
         return false;
-    if (rest != suffix || is->convert) /* else x-2.svg is the picture of the run x-2 */
+    if (rest != suffix) /* else x-2.svg is the picture of the run x-2 */
         rest = after_number(rest, "-");
     return strcmp(rest, is->ending) == 0;
 }
@@ -382,6 +382,8 @@ static bool is_suffix_of(const outputs_export *is, const char *suffix)
 static void list_files(const char *out, const char *name, const outputs_export *is,
                        files_list *paths)
 {
+    if (!is->kind)
+        return;
     sim_text beginning = {0};
     files_list alike = {0};
     outputs_path(out, is->kind, name, is->whole ? is->ending : "", &beginning);
@@ -434,9 +436,9 @@ void outputs_remove(const char *out, const char *name, const outputs *renewed,
                     files_list *removed)
 {
     files_list old = {0};
-    for (const outputs_export *const *is = formats_of_folders; *is; is++)
-        if (!renewed || (*is != &outputs_metadata && place_of(renewed, *is) == renewed->n))
-            list_files(out, name, *is, &old);
+    for (const outputs_export *is = formats; is < formats + FORMATS; is++)
+        if (!renewed || (is != &formats[FORMAT_METADATA] && place_of(renewed, is) == renewed->n))
+            list_files(out, name, is, &old);
     for (size_t i = 0; i < old.n; i++)
         remove_file(out, old.at[i], removed);
     files_list_free(&old);
@@ -446,8 +448,8 @@ void outputs_remove_older(const char *out, const char *name, const char *trace_p
                           files_list *removed)
 {
     files_list old = {0};
-    for (const outputs_export *const *is = formats_of_folders; *is; is++)
-        list_files(out, name, *is, &old);
+    for (const outputs_export *is = formats; is < formats + FORMATS; is++)
+        list_files(out, name, is, &old);
     for (size_t i = 0; i < old.n; i++)
         if (files_is_older(old.at[i], trace_path))
             remove_file(out, old.at[i], removed);
@@ -505,20 +507,25 @@ bool outputs_write_with(const char *out, const char *name, const trace *t,
     return good;
 }
 
+void outputs_say_paths(const char *words, files_list *paths, sim_text *out)
+{
+    SIM_SORT(paths->at, paths->n, sim_order_of_strings);
+    if (paths->n)
+        sim_text_format(out, "wavetank: %s", words);
+    for (size_t i = 0; i < paths->n && i < PATHS_SHOWN; i++) {
+        sim_text_char(out, ' ');
+        cmd_shell_word(paths->at[i], out);
+    }
+    if (paths->n > PATHS_SHOWN)
+        sim_text_format(out, " and %zu more", paths->n - PATHS_SHOWN);
+    if (paths->n)
+        sim_text_char(out, '\n');
+    files_list_free(paths);
+}
+
 void outputs_say_removed(files_list *removed, sim_text *out)
 {
-    SIM_SORT(removed->at, removed->n, sim_order_of_strings);
-    if (removed->n)
-        sim_text_put(out, "wavetank: removed what an earlier run has left:");
-    for (size_t i = 0; i < removed->n && i < PATHS_SHOWN; i++) {
-        sim_text_char(out, ' ');
-        cmd_shell_word(removed->at[i], out);
-    }
-    if (removed->n > PATHS_SHOWN)
-        sim_text_format(out, " and %zu more", removed->n - PATHS_SHOWN);
-    if (removed->n)
-        sim_text_char(out, '\n');
-    files_list_free(removed);
+    outputs_say_paths("removed what an earlier run has left:", removed, out);
 }
 
 void outputs_print_removed(files_list *removed)

@@ -61,6 +61,7 @@ void outputs_remove(const char *out, const char *name, const outputs *renewed,
 void outputs_remove_older(const char *out, const char *name, const char *trace_path,
                           files_list *removed);
 /* Appends a line for standard error that names these files, if there are any, and frees them. */
+void outputs_say_paths(const char *words, files_list *paths, sim_text *out);
 void outputs_say_removed(files_list *removed, sim_text *out);
 void outputs_print_removed(files_list *removed); /* the same, in the main process */
 
