@@ -114,6 +114,7 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
         j.lossy_runs = j.caveats.writes_given_up > 0;
         j.lossy_seed = j.seed;
         run_lines_find(s, outcome->skipped, &j.skipped);
+        j.idle = scenario_idle_keys_of(outcome);
     }
     return j;
 }
@@ -151,10 +152,13 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     all->has_gone_on |= part->has_gone_on;
     all->ends_at_violation |= part->ends_at_violation;
     keep_first_line(&all->violation_line, part->violation_line);
-    if (all->passed)
+    if (all->passed) {
         run_lines_intersect(&all->skipped, &part->skipped);
-    else
+        scenario_idle_keys_intersect(&all->idle, &part->idle);
+    } else {
         all->skipped = part->skipped;
+        all->idle = part->idle;
+    }
 }
 
 void run_judgment_merge(run_judgment *all, const run_judgment *part)

@@ -11,6 +11,7 @@
  * so processes can exchange it, and zero means that there was no run. */
 #ifndef SCENARIOS_RUN_JUDGMENT_H
 #define SCENARIOS_RUN_JUDGMENT_H
+#include "scenarios/lang/idle_lines.h"
 #include "scenarios/run/lines_not_run.h"
 
 #ifdef __cplusplus
@@ -72,6 +73,7 @@ typedef struct run_judgment {
     run_caveats caveats;
     uint64_t lossy_runs, lossy_seed; /* those that have given up a write, and the first */
     run_lines skipped;               /* in every one of them */
+    scenario_idle_keys idle;         /* the same */
     /* A bit for each invariant: those that have failed some run, and those whose violation a
      * passed run has expected. */
     uint32_t violated, violated_as_expected;

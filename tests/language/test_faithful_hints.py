@@ -106,7 +106,6 @@ FORMS = {
     "read x from n2": "read NODE",
     "await new leader within 2s": "await leader other than NODES within DURATION",
     "expect n3 in sync with n1": "expect all applied equal",
-    "expect west latency < 50ms": "expect write_latency [of NAME]",
 }
 
 
@@ -192,6 +191,7 @@ ADVICE = {
     "expect no messages from n2": ["now in flight"],
     "expect all nodes agree": ["expect logs equal", "expect all applied equal"],
     "reboot n2": ["restart n2"],
+    "expect west latency < 50ms": ["expect write_latency [of NAME]"],
     "flap n1 n2 every 500ms": ["cut A <-> B", "'heal'", "'repeat N'"],
     "write 100 entries": ["propose", "'repeat N'"],
     "promote n7 to voter": ["spare n7"],

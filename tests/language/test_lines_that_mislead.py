@@ -1,11 +1,9 @@
 """A line that cannot mean what it says is a mistake, and a fault that never strikes fails."""
 
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
-from build_folder import built
 from harness import ROOT
 from threaded import PLACE, engine
 
@@ -13,33 +11,19 @@ TRACE = "out/json/x.trace.jsonl"
 REFERENCE = Path(ROOT, "docs/reference/language.md").read_text("utf-8")
 START = 'cluster 3; elect n1; request c1 "add 1" to n1 as w'
 
-# For each command that is a fault: lines that find nothing to strike, or None if its effect is a
-# state, which is in force as soon as its line has run.
-FAULTS = {
-    **dict.fromkeys(["partition", "isolate", "cut", "hold", "link", "pause", "crash", "shutdown",
-                     "torn", "skew", "drift", "inject", "fail"]),
-    "drop": ["drop n2 -> c1", "drop n2 -> n3"],
-    "busy": ["settle; busy n2"],
-    "duplicate": ["duplicate n2 -> n3"],
-    "delay": ["delay n2 -> n3 1ms"],
-    "reorder": ["reorder n2 -> n3"],
-    "corrupt": ["corrupt n2 -> n3"],
-    "disk": ["disk n2 error read", "settle; disk n2 error write"],
-    "preempt": ['preempt n1 at "nowhere:1"', f'preempt n1 at "{PLACE}"; proceed n1'],
-}  # fmt: skip
+# Faults that strike once, and find nothing to strike here.
+MISSES = [
+    "drop n2 -> c1", "drop n2 -> n3", "settle; busy n2", "duplicate n2 -> n3", "delay n2 -> n3 1ms",
+    "reorder n2 -> n3", "corrupt n2 -> n3", "disk n2 error read", "settle; disk n2 error write",
+    'preempt n1 at "nowhere:1"', f'preempt n1 at "{PLACE}"; proceed n1',
+]  # fmt: skip
 
 
 def run(t, script, *options):
     return t.wavetank("run", *options, t.write("x.scenario", script.replace("; ", "\n") + "\n"))
 
 
-@pytest.mark.slow
-def test_the_table_has_every_fault():
-    names = subprocess.check_output([built("tests/fault_commands")], text=True).split()
-    assert set(names) == FAULTS.keys()
-
-
-@pytest.mark.parametrize("lines", [lines for rows in FAULTS.values() for lines in rows or ()])
+@pytest.mark.parametrize("lines", MISSES)
 def test_a_fault_that_never_strikes_fails_unless_tolerant(t, lines):
     has_threads = "preempt" in lines
     options = ["--engine", engine()] if has_threads else []

@@ -50,10 +50,10 @@ static bool no_condition(lang_parser *p, const lang_token *t)
         return lang_mistake(p, t, node_form,
                             "%s does not belong here", lang_q(p, t));
     p->condition = t->quoted ? NULL : lang_condition_named(t->text, t->len);
-    /* That of a site's clients is meant, which the guesses of `write_latency` know. */
-    if (p->condition && !lang_is_word(t, "latency"))
+    if (lang_is_word(t, "latency")) /* of a site's clients, and not of one request */
+        p->condition = lang_condition_named("write_latency", strlen("write_latency"));
+    if (p->condition)
         return lang_mistake(p, t, lang_hint_forms(p), "%s is not said of nodes", lang_q(p, t));
-    p->condition = NULL;
     return lang_mistake(p, t,
                         lang_hint_nearest(p, t, names, n, "'wavetank help expect' lists them"),
                         "there is no condition %s on a node", lang_q(p, t));

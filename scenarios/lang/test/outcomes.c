@@ -167,8 +167,9 @@ static const struct outcome {
      "failed 3 n1 is crashed already"},
     {"restarted while it runs",
      "cluster 3\n"
-     "restart n1\n",
-     "failed 2 n1 is running"},
+     "restart n1\n"
+     "expect event crash n1 how shutdown and n1 up\n",
+     "passed"},
     {"a timeout of the leader",
      "cluster 3\n"
      "elect n1\n"
@@ -310,8 +311,10 @@ static const struct outcome {
      "timeout n1\n"
      "timeout n2\n"
      "timeout n3\n"
+     "expect followers candidate\n"
+     "crash all\n"
      "expect followers up\n",
-     "failed 5 the expectation does not hold | expected followers up | actual there are no followers"},
+     "failed 7 the expectation does not hold | expected followers up | actual there are no followers"},
     {"a link that is not held",
      "cluster 3\n"
      "release n1 -> n2\n",
@@ -352,7 +355,7 @@ static const struct outcome {
      "cluster 3\n"
      "elect n2\n"
      "expect all follows n2 and all follows leader\n"
-     "expect n2 follows nobody and not all follows n1\n"
+     "expect n2 follows nobody and not n1 n2 n3 follows n1\n"
      "isolate n2\n"
      "elect n3\n"
      "expect n1 n3 follows n3\n"
@@ -384,9 +387,8 @@ static const struct outcome {
      "restart n3\n"
      "restart all wiped\n"
      "expect all up\n"
-     "restart all\n"
-     "restart all wiped\n",
-     "failed 13 n1 is running"},
+     "restart all\n",
+     "failed 12 no node is down, so 'restart all' started none"},
     {"a for from nought, and far up",
      "cluster 1\n"
      "elect n1\n"

@@ -349,6 +349,8 @@ START_TEST(counts_start_with_each_section)
                   "  inject n2 -> n3 RequestVote term 1\n"
                   "  expect not sent n2 -> n3 RequestVote\n"
                   "  expect event send n2 forged yes\n"
+                  "  duplicate n2 -> n3\n"
+                  "  deliver n2 -> n3\n"
                   "  drop n2 -> n3\n"
                   "  expect event drop reason script from n2 1 times\n"
                   "  crash n2\n"
@@ -443,6 +445,7 @@ START_TEST(every_act_on_messages)
     sim_text told = {0};
     lang_test_run(
         "cluster 3\n"
+        "tolerant\n" /* its forged messages stay in flight, or are dropped */
         "preset elected n1\n"
         "propose n1 \"add 1\" as one\n"
         "propose n1 \"add 2\" as two\n"
@@ -466,6 +469,7 @@ START_TEST(every_act_on_nodes)
 {
     sim_text told = {0};
     lang_test_run("cluster 5\n"
+                  "tolerant\n" /* some of its faults never strike */
                   "option pre_vote on\n"
                   "option check_quorum on\n"
                   "option election_timeout 100ms..100ms\n"

@@ -31,18 +31,7 @@ typedef struct seed_failure {
 typedef struct seed_reply {
     uint64_t first;
     run_judgment judgment;
-    scenario_idle_keys idle; /* with each of them */
 } seed_reply;
-
-/* earlier: the runs that `all` is about. */
-static void merge_idle(scenario_idle_keys *all, const run_judgment *earlier,
-                       const scenario_idle_keys *part)
-{
-    if (earlier->passed)
-        scenario_idle_keys_intersect(all, part);
-    else
-        *all = *part;
-}
 
 static bool repeats_all(const run_variations *range)
 {
@@ -74,7 +63,6 @@ typedef struct player {
     scenario_overrides over;
     uint64_t seed;
     run_judgment judgment; /* of the latest run */
-    scenario_idle_keys idle;
     sim_text why;
     sim_text measures; /* of the runs since the last reply */
     /* How much of `measures` is final.  What a run appends is cut off again unless the run is
@@ -99,7 +87,6 @@ static bool play(void *self, uint64_t *digest)
     scenario_outcome outcome;
     scenario_run_with(p->file.scenario, cluster, &over, &cmd_interrupted, &outcome);
     p->judgment = run_judgment_of(p->file.scenario, cluster, &outcome);
-    p->idle = scenario_idle_keys_of(&outcome);
     *digest = p->judgment.digest;
     p->has_broken |= run_has_broken(&outcome);
     sim_text_clear(&p->why);
@@ -174,8 +161,6 @@ static void judge_slice(const run_settings *s, player *p, seed_slice slice, seed
             p->judged_len = p->measures.len;
         if (course == RUN_COURSE_NEEDS_NEW_PROCESS)
             outside_reuse(false);
-        if (p->judgment.passed)
-            merge_idle(&reply->idle, &reply->judgment, &p->idle);
         run_judgment_merge(&reply->judgment, &p->judgment);
         if (s->foreign || p->judgment.ending > RUN_END_PASSED) /* the next seed may kill us */
             send_reply(reply, p, /*more=*/true);
@@ -225,8 +210,6 @@ void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *rep
 {
     const seed_reply *part = reply->head;
     if (part->first == rest->first) { /* the pool may start a slice again from its beginning */
-        if (part->judgment.passed)
-            merge_idle(&tally->idle, &tally->judgment, &part->idle);
         add(tally, rest, &part->judgment, reply->texts[0].at);
         sim_text_add(&tally->measures, reply->texts[1].at, reply->texts[1].len);
     }
@@ -245,8 +228,7 @@ void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why)
 scenario_other_runs seed_tally_other_runs(const seed_tally *tally, const run_variations *range)
 {
     const run_judgment *j = &tally->judgment;
-    return (scenario_other_runs){.idle =
-                                     tally->failures_n ? (scenario_idle_keys){0} : tally->idle,
+    return (scenario_other_runs){.idle = tally->failures_n ? (scenario_idle_keys){0} : j->idle,
                                  .first_seed = range->first_seed,
                                  .seeds_n = j->runs};
 }

@@ -16,9 +16,8 @@ typedef struct seed_slice {
 /* What the parent knows about one scenario.  Zero is empty. */
 typedef struct seed_tally {
     run_judgment judgment;
-    scenario_idle_keys idle; /* with every seed that has passed */
-    sim_text measures;       /* as in run_result */
-    uint64_t given;          /* how many seeds were given out */
+    sim_text measures; /* as in run_result */
+    uint64_t given;    /* how many seeds were given out */
     bool is_given_out;
     struct seed_failure *failures; /* those with the lowest seeds, ascending */
     size_t failures_n, capacity;

@@ -1,0 +1,126 @@
+"""What the rules of test_no_line_passes_idly.py bring about, and what they must let pass."""
+
+from pathlib import Path
+
+import pytest
+from harness import ROOT, Case
+from short_scripts import run, write
+
+LED = "cluster 3; elect n1"
+WRITE = 'propose n1 "add 1"'
+SPLIT = "cluster 5; elect n1; partition n1 n2 | n3 n4 n5"
+REFUSED = f'{LED}; propose n2 "add 1"'
+TRACE = "out/json/x.trace.jsonl"
+
+PASSING = {
+    "any": f"{SPLIT}; await any n3 n4 n5 leader within 5s; expect any n1 n3 not follows n1",
+    "never_not": f"{LED}; never not n2 n3 follower within 1s",
+    "sets_are_compared": f"{LED}; isolate n3; {WRITE}; converge; "
+                         "expect not all applied equal and not logs equal",
+    "refusal_is_asked_for": f"cluster 3; {WRITE} as w; expect w refused",
+    "accepted_and_lost": f"{LED}; isolate n1; {WRITE}; elect n2; heal; converge",
+    "change_is_sent_again": "cluster 5; elect n1; remove n5; remove n4; converge; "
+                            "expect n1.voters == 3",
+    "plain_heal": f"{LED}; heal; heal",
+    "restart_shuts_down": f"{LED}; restart n2; expect event crash n2 how shutdown and n2 up",
+    "restart_all_starts_the_rest": f"{LED}; crash n2; restart all; expect event restart 1 times",
+    "refused_start_is_asked_for": f"{LED}; crash n3; corrupt disk n3 vote; restart n3; "
+                                  "expect n3 crashed",
+    "await_needs_a_quorum": f"{LED}; isolate n1; await leader within 5s; expect not leader n1",
+    "selector_needs_none": f"{LED}; crash n2 n3; crash leader; expect no leader",
+    "await_waits_for_the_log": f"{LED}; {WRITE} as w; await all applied equal within 2s; "
+                               'expect all state "1"',
+    "count_is_final": f'{LED}; load "add 1" every 10ms; advance 1s; load off; advance 1s; '
+                      "crash n2 n3; await unserved_writes at most 5 within 1s",
+    "slow_disk": f"{LED}; crash n3; disk n1 slow 500ms; {WRITE} as w; await w ok within 5s; "
+                 "expect w.latency >= 500ms",
+    "finer_partition": f"{SPLIT}; partition n1 | n2 | others",
+    "moved_partition": f"{SPLIT}; heal; partition n1 n2 n3 | others",
+    "one_round": f"{LED}; for n in n2 n1; hold disk $n; end; {WRITE}; release disk n1 n2",
+    "one_node": f"{LED}; isolate n3; disk all slow 5ms; {WRITE}; advance 100ms",
+    "one_combination": f'with first n1 n2; cluster 3; elect $first; {WRITE}; settle',
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", PASSING)
+def test_a_correct_use_passes(t: Case, name: str) -> None:
+    run(t, PASSING[name]).expect(0, not_out="not applicable")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["etcd", "hashicorp"])
+def test_they_pass_on_a_real_library(t: Case, engine: str) -> None:
+    program = Path(ROOT, "build/engines", engine)
+    if not program.exists():
+        pytest.skip(f"run tools/engines {engine}")
+    paths = [write(t, script, name) for name, script in PASSING.items()]
+    t.wavetank("run", "--no-trace", "--engine", str(program), *paths).expect(0)
+
+
+# A mistake or a failure, and the lines that its hint offers.
+OFFERS = {
+    f"{LED}; partition n1 | n3": ["partition n1 | n3 | others", "cut n1 <-> n3"],
+    f"{SPLIT}; partition n1 n2 n3 | n4 n5": ["heal"],
+    f"{LED}; expect not all up": ["expect not n1 n2 n3 up", "expect any n1 n2 n3 not up"],
+    REFUSED: ["not_leader", 'request alice "add 1"', "as w", "expect w refused"],
+    f"{LED}; restart all": ["shutdown all"],
+}
+
+
+@pytest.mark.parametrize("script", OFFERS)
+def test_the_message_offers_the_repair(t: Case, script: str) -> None:
+    result = run(t, script)
+    assert result.code and all(line in result.out + result.err for line in OFFERS[script])
+
+
+def test_a_line_fails_if_it_acts_in_no_round_or_combination(t: Case) -> None:
+    loop = f'{LED}; for n in n2 n3; propose $n "add 1"; end'
+    run(t, loop).expect(1, out="refused this request")
+    run(t, f"with first n2 n3; cluster 3; elect $first; {WRITE}").expect(
+        1, out="0 passed, 2 failed"
+    )
+
+
+def test_a_line_fails_if_it_acts_with_no_seed(t: Case) -> None:
+    chance = f"cluster 3; await leader within 2s; {WRITE}"
+    codes = {run(t, chance, "--seed", str(seed)).code for seed in range(1, 9)}
+    assert codes == {0, 1}
+    run(t, chance, "--seeds", "1..8").expect(0)
+    run(t, REFUSED, "--seeds", "1..8").expect(1, out="refused this request")
+
+
+def test_a_line_fails_if_it_acts_in_no_order(t: Case) -> None:
+    race = 'cluster 3; timeout n1; timeout n2; settle; propose n2 "add 1"'
+    run(t, race).expect(1)
+    run(t, race, "--every-order").expect(0)
+    run(t, REFUSED, "--every-order").expect(1, out="refused this request")
+
+
+def test_added_faults_suspend_the_rules(t: Case) -> None:
+    run(t, f"cluster 3; timeout n1; settle; {WRITE}", "--every-order", "--drops=2").expect(0)
+
+
+@pytest.mark.parametrize(
+    "lines", ['propose n2 "add 1"', "restart all", "hold disk n2", "partition n1 | n3"]
+)
+def test_what_is_stored_or_tolerant_is_exempt(t: Case, lines: str) -> None:
+    assert run(t, f"{LED}; {lines}").code
+    run(t, f"tolerant; {LED}; {lines}").expect(0)
+    run(t, f"# Cause for --known: Election Safety; {LED}; {lines}").expect(0)
+
+
+def test_tolerant_skips_the_restart_of_a_running_node(t: Case) -> None:
+    run(t, f"tolerant; {LED}; restart n1; expect n1 leader").expect(0)
+
+
+def test_the_trace_of_such_a_failure_replays_and_has_branches(t: Case) -> None:
+    run(t, REFUSED).expect(1)
+    t.wavetank("replay", TRACE).expect(0, out=["the same again", "failed"])
+    t.wavetank("replay", "--step", TRACE, stdin=":do crash n3\n").expect(0, not_out="diverges")
+
+
+def test_a_branch_marks_an_idle_line_and_is_saved_so_that_it_passes(t: Case) -> None:
+    run(t, LED).expect(0)
+    typed = ':until n1 commit 1\n:do propose n2 "add 1"\n:save branch.scenario\n'
+    t.wavetank("replay", "--step", TRACE, stdin=typed).expect(0, out="has no effect")
+    t.wavetank("run", "branch.scenario").expect(0)
