@@ -26,6 +26,7 @@ typedef struct sim_tally {
 sim_tally sim_tally_of(const sim *t, sim_id node);
 uint64_t sim_messages_sent(const sim *t); /* so this is the number of the newest */
 bool sim_link_loses_all(const sim *t, sim_id from, sim_id to);
+bool sim_link_holds_all(const sim *t, sim_id from, sim_id to);
 bool sim_link_is_slow(const sim *t, sim_id from, sim_id to); /* by sim_link_set_latency() */
 /* After sim_drop_answer(), until that answer is lost. */
 bool sim_answer_will_be_lost(const sim *t, sim_id node, const char *client);

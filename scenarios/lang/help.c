@@ -603,7 +603,7 @@ static const char opening[] =
     "`await` and `never` let **time run**: messages and writes take their latency, and "
     "timers fire when due. A scenario can mix both.\n\n"
     "**Nodes** are given by name or by a selector: `all`; `leader` (the leader with the "
-    "highest term); `followers` (the current followers); `others` (the nodes that the line "
+    "highest term); `followers`; `others` (the nodes that the line "
     "does not name). Several nodes act in the order of the `cluster` line. `crash all`, "
     "`restart all`, `pause all` and `resume all` skip nodes that are already in the resulting "
     "state.\n\n"
@@ -612,8 +612,13 @@ static const char opening[] =
     "everywhere else `#` starts a comment. An omitted filter matches everything. If several "
     "messages match, the oldest is used.\n\n"
     "`cluster` is required; everything else has a default. Set-up commands come before the "
-    "first action. All mistakes in a file are reported before anything runs. An impossible "
-    "command fails the scenario, and so does the first invariant violation.\n\n";
+    "first action. All mistakes in a file are reported before anything runs.\n\n"
+    "**A line does what it says, or the run fails**, as it does at the first invariant "
+    "violation. A request must be accepted, unless a condition asks for its outcome. A fault or "
+    "a repair must act; only cuts, losses, `skew` and a plain `heal` need not. It is enough "
+    "that a line acts in one round of a loop, on one node of `all`, or in one combination, "
+    "seed or order. None of this is demanded under `tolerant`, after faults that Wavetank "
+    "adds, or of the scenario in a trace or a finding.\n\n";
 
 void scenario_reference(sim_text *out)
 {

@@ -30,6 +30,11 @@ bool sim_link_loses_all(const sim *t, sim_id from, sim_id to)
     return quality && quality->loss_ppm == SIM_LOSS_ALL;
 }
 
+bool sim_link_holds_all(const sim *t, sim_id from, sim_id to)
+{
+    return sim_network_is_held(&t->network, from, to);
+}
+
 bool sim_link_is_slow(const sim *t, sim_id from, sim_id to)
 {
     const sim_link_quality *quality = sim_link_quality_at(t, from, to);

@@ -245,7 +245,7 @@ uint64_t sim_request_new(sim *t, sim_request_kind kind, const sim_request_args *
                      .args = keep_args(texts, args),
                      .kind = (uint8_t)kind,
                      .status = SIM_STATUS_PENDING};
-    chunk_of(t, id)->named |= name != NULL || kind == SIM_REQUEST_CHANGE;
+    chunk_of(t, id)->named |= name != NULL || (t->hosted && kind == SIM_REQUEST_CHANGE);
     return id;
 }
 
@@ -265,6 +265,8 @@ sim_record *sim_request_close(sim *t, uint64_t id, sim_status status)
     assert(r->status == SIM_STATUS_PENDING && status != SIM_STATUS_PENDING);
     r->status = (uint8_t)status;
     chunk_of(t, id)->open--;
+    /* A change can be refused long after its line, which then fails. */
+    chunk_of(t, id)->named |= r->kind == SIM_REQUEST_CHANGE && status == SIM_STATUS_FAILED;
     return r;
 }
 

@@ -94,7 +94,7 @@ def test_an_answer_needs_a_request(t, asked, answer, words):
     ids=["ready", "done", "done_of_a_transfer", "done_of_a_no_op", "refusal"],
 )
 def test_the_ticket_0_needs_a_call_that_has_no_client(t, answer, greeting, words):
-    result = play(t, ["cluster 2", step("n1", answer)], **greeting)
+    result = play(t, ["cluster 2", "tolerant", step("n1", answer)], **greeting)
     if words:
         assert_broken(t, result, "answer_without_request", words)
     else:

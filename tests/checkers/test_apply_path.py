@@ -179,5 +179,5 @@ def test_every_order_finds_a_command_that_is_applied_twice(t):
 
 def test_a_program_passes_its_situations_on(t):
     reach = ("timeout n1", {"do": [{"do": "sometimes", "name": "b"}]})
-    play(t, ["cluster 1", reach], sometimes=["a", "b"]).expect(0)
+    play(t, ["cluster 1", "tolerant", reach], sometimes=["a", "b"]).expect(0)
     check('reached \\"b\\"' in t.read("out/json/x.trace.jsonl"), "the trace does not show it")

@@ -35,7 +35,7 @@ HOLDS_FIRST = {"do": "send", "to": "n1", "term": 1, "after": "nothing"}
 HOLDS_FIRST |= {"type": "AppendEntriesReply", "ok": True, "match": 1}
 FIRST = append(1, noop(1))
 # n1 leads term 1, and has committed 1@1 with the copy on n3.
-COMMITTED = ["cluster 3", step("n1", save(1, "n1"), FIRST, role="leader")]
+COMMITTED = ["cluster 3", "tolerant", step("n1", save(1, "n1"), FIRST, role="leader")]
 COMMITTED += [step("n3", save(1, "n1"), FIRST), step("n1", commit=1)]
 
 

@@ -40,7 +40,7 @@ def test_the_membership_of_an_earlier_term_does_not_count_for_a_leader(t):
 
 def test_a_follower_may_show_the_commit_first_in_a_later_term(t):
     steps = [*changed(LOG), "crash n1", step("n2", commit=2, voters=FOUR), step("n2", save(2))]
-    play(t, [*steps, step("n2", commit=3)], **APPLIED).expect(0, out="1 passed")
+    play(t, ["tolerant", *steps, step("n2", commit=3)], **APPLIED).expect(0, out="1 passed")
 
 
 @pytest.mark.slow

@@ -1,6 +1,5 @@
 """A request ends with its engine's answer, with what is known to be true, or as `timeout`."""
 
-
 import pytest
 from scripted import append, config, noop, play, save, step
 
@@ -119,6 +118,7 @@ def test_a_library_may_still_hold_an_entry_of_a_message_that_it_has_received(t):
     message = {"do": "send", "to": "n2", "type": "RequestVote", "term": 1, "raw": "00"}
     steps = [
         "cluster 2",
+        "tolerant",
         N1_LEADS,
         step("n1", append(2, WRITE), message, command='propose n1 "add 1" as w'),
         "settle",
@@ -139,7 +139,7 @@ def soon(*actions, **state):
 def change(t, command, *steps, **greeting):
     """n1 is the only voter. It is asked for the change, and appends it as entry 2."""
     asked = step("n1", append(2, config(1)), command=f"{command} at n1 as change")
-    first = ["cluster 2", "learner n2", N1_LEADS, step("n1", commit=1), asked]
+    first = ["cluster 2", "learner n2", "tolerant", N1_LEADS, step("n1", commit=1), asked]
     play(t, [*first, *steps], **APPLIED | greeting).expect(0)
 
 

@@ -98,11 +98,12 @@ def test_a_change_that_is_still_open_may_show_in_the_result_of_another(
     t: Case, answer: dict[str, str]
 ) -> None:
     second = changes("remove n3 as second", "", ticket=2)
-    run(t, step("n1", command="remove n2", **answer), second, "expect second ok").expect(0)
+    first = step("n1", command="remove n2 as first", **answer)
+    run(t, first, second, "expect second ok and first not ok").expect(0)
 
 
 def test_an_earlier_change_excuses_nothing_once_it_is_over(t: Case) -> None:
-    refused = step("n1", command="remove n2", refused="change_in_progress")
+    refused = step("n1", command="remove n2 as first", refused="change_in_progress")
     wrong = changes("remove n3", "n3", ticket=2)
     run(t, refused, wrong).expect(1, out="is not the one that was asked for")
 

@@ -69,7 +69,7 @@ BACKUPS = {
     "damage_is_replaced": f"""{FIVE}; backup n2 as b; crash n2; corrupt disk n2 vote; restart n2
         expect n2 crashed; restart n2 from b; expect n2 last 2""",
     "damaged_entry_is_not_copied": f"""{FIVE}; corrupt disk n2 entry 2; backup n2 as b; crash n3
-        restart n3 from b; expect n3 last 1""",
+        restart n3 from b; expect n3 last 1; restart n2""",
     "restored_twice": """cluster 3; elect n1; converge; backup n1 as b; isolate n1
         propose n1 "add 1"; propose n1 "add 1"; crash n1; restart n1 from b; heal; isolate n3
         elect n2; crash n1; restart n1 from b""",
@@ -341,7 +341,7 @@ def test_each_mistake_is_named(t: Case) -> None:
     result.expect(2)
     for words in mistakes.values():
         check(words in result.out + result.err, f"{words}\n{result.story()}")
-    run(t, f"{FIVE}; backup n1 as b; restart n1 from b").expect(1, out="n1 is running")
+    run(t, f"{FIVE}; backup n1 as b; restart n1 from b; expect event crash n1").expect(0)
     run(t, f"{FIVE}; corrupt disk n1 vote; backup n1 as b").expect(1, out="whose vote is damaged")
     skipped = "cluster 3; tolerant; backup leader as b; crash n1; restart n1 from b"
     run(t, f"{skipped}; expect n1 crashed").expect(0)

@@ -173,6 +173,7 @@ CONDITIONS: dict[str, list[str] | str] = {
     "learner": [f"{LEARNER}; crash n4; !expect n4 learner"],
     "leader": [
         f"{LED}; crash n2 n3; !expect leader",
+        f"{LED}; hold n1 -> n2 n3; heartbeat n1; !expect leader",
         f"{LED}; isolate n1; elect n2; crash n2; !expect leader n1",
         f"{LED}; crash n1; !expect not leader term 1",
     ],

@@ -27,7 +27,7 @@ def events(t, *kinds):
     ],
 )
 def test_who_gets_the_writes(t, lines, asked):
-    run(t, f"cluster 3; elect n1; {lines}").expect(0)
+    run(t, f"cluster 3; tolerant; elect n1; {lines}").expect(0)
     assert [node for _, _, node in events(t, "request")] == asked.split()
 
 

@@ -5,31 +5,42 @@ from harness import needs_bugs
 from one_line import LOAD, TRACE, events_of, run, values
 
 BOB = 'load bob "add 1" every 20ms'
-SIDES = ('cluster 5; elect n1; load alice "add 1" every 100ms timeout 2s; '
-         'load bob "add 1" every 100ms at n1; load carol read "get" every 50ms; '
-         "partition n1 n2 | n3 n4 n5; advance 10s; heal; advance 5s; load bob off")
+SIDES = (
+    'cluster 5; elect n1; load alice "add 1" every 100ms timeout 2s; '
+    'load bob "add 1" every 100ms at n1; load carol read "get" every 50ms; '
+    "partition n1 n2 | n3 n4 n5; advance 10s; heal; advance 5s; load bob off"
+)
 
 
-@pytest.mark.parametrize(("lines", "seen"), [
-    (BOB, "served n2, served n2, served n2"),
-    (f"{BOB} to n3", "served n2, served n2, served n2"),
-    (f"crash n1; {BOB}", "down n1, served n2, served n2"),
-    (f"crash all; {BOB} to n1 n3", "down n1, down n3, down n1"),
-    (f"pause n1; {BOB} timeout 30ms", "timeout n1, served n2"),
-    (f"pause n1; {BOB}", ""),
-    (f"isolate n1; {BOB}", "served n2, served n2, served n2"),
-    (f"cut n1 -> n2; {BOB} at n1 timeout 50ms", "request_cut n2, timeout n2"),
-    (f"cut n2 -> n1; {BOB} at n1", "answer_cut n2"),
-    (f"crash n1; isolate n1; {BOB} at n1", "down n1, request_cut n2"),
-    (f"link n1 <-> n2 latency 20ms; {BOB} at n1", "served n2"),
-    (f"link n1 <-> n2 latency 20ms; {BOB} at n1; advance 5ms; isolate n1; heal", "request_cut n2"),
-    (f"link n1 <-> n2 latency 20ms; {BOB} at n1; advance 39ms; isolate n1; heal", "answer_cut n2"),
-    (f"{BOB} at leader; advance 1ms; crash n2; load off", "unknown n2"),
-    (f"{BOB}; advance 1ms; load bob off", "served n2"),
-    ('load bob read "get" stale every 1s at n3; isolate n3', "served n3"),
-])
+@pytest.mark.parametrize(
+    ("lines", "seen"),
+    [
+        (BOB, "served n2, served n2, served n2"),
+        (f"{BOB} to n3", "served n2, served n2, served n2"),
+        (f"crash n1; {BOB}", "down n1, served n2, served n2"),
+        (f"crash all; {BOB} to n1 n3", "down n1, down n3, down n1"),
+        (f"pause n1; {BOB} timeout 30ms", "timeout n1, served n2"),
+        (f"pause n1; {BOB}", ""),
+        (f"isolate n1; {BOB}", "served n2, served n2, served n2"),
+        (f"cut n1 -> n2; {BOB} at n1 timeout 50ms", "request_cut n2, timeout n2"),
+        (f"cut n2 -> n1; {BOB} at n1", "answer_cut n2"),
+        (f"crash n1; isolate n1; {BOB} at n1", "down n1, request_cut n2"),
+        (f"link n1 <-> n2 latency 20ms; {BOB} at n1", "served n2"),
+        (
+            f"link n1 <-> n2 latency 20ms; {BOB} at n1; advance 5ms; isolate n1; heal",
+            "request_cut n2",
+        ),
+        (
+            f"link n1 <-> n2 latency 20ms; {BOB} at n1; advance 39ms; isolate n1; heal",
+            "answer_cut n2",
+        ),
+        (f"{BOB} at leader; advance 1ms; crash n2; load off", "unknown n2"),
+        (f"{BOB}; advance 1ms; load bob off", "served n2"),
+        ('load bob read "get" stale every 1s at n3; isolate n3', "served n3"),
+    ],
+)
 def test_what_the_client_sees(t, lines, seen):
-    run(t, f"cluster 3; preset elected n2; {lines}; advance 59ms").expect(0)
+    run(t, f"cluster 3; tolerant; preset elected n2; {lines}; advance 59ms").expect(0)
     assert ", ".join(f"{e['outcome']} {e['to']}" for e in events_of(t, "client")) == seen
 
 
@@ -54,40 +65,47 @@ def test_each_side_of_a_partition_has_its_measures(t):
 
 def test_a_steady_reader_finds_an_unconfirmed_read(t):
     needs_bugs(t)
-    script = (f'cluster 3; elect n1; {LOAD}; load carol read "get" every 50ms; '
-              "partition n1 | n2 n3; advance 600ms")
+    script = (
+        f'cluster 3; elect n1; {LOAD}; load carol read "get" every 50ms; '
+        "partition n1 | n2 n3; advance 600ms"
+    )
     run(t, script).expect(0)
     run(t, f"bug read_unconfirmed; {script}").expect(1, out=" violated")
 
 
 @pytest.mark.slow
 def test_a_paused_leader_costs_mostly_one_timeout_and_sometimes_two(t):
-    script = ('cluster 3; option election_timeout 1s..3s; prepare "p"; await leader within 1min; '
-              'advance 1s; section "s"; load bob "add 1" every 100ms timeout 2s; advance 550ms; '
-              "pause leader; advance 10s")
+    script = (
+        'cluster 3; option election_timeout 1s..3s; prepare "p"; await leader within 1min; '
+        'advance 1s; section "s"; load bob "add 1" every 100ms timeout 2s; advance 550ms; '
+        "pause leader; advance 10s"
+    )
     run(t, script, "--measure", "--seeds=1..100").expect(0)
     timeouts = [int(ms // 2000) for ms in values(t, "outage:bob")]
     assert timeouts.count(1) > 60 and timeouts.count(2) > 10 and 0 not in timeouts
 
 
-@pytest.mark.parametrize(("lines", "said"), [
-    ('load read "get" every 1s', "'read' cannot name a load"),
-    ('load off "add 1" every 1s', "'off' cannot name a load"),
-    ('load n1 "add 1" every 1s', "is a node, not a client"),
-    (f'load {"x" * 32} "add 1" every 1s', "at most 31 characters"),
-    ("; ".join(f'load c{i} "add 1" every 1s' for i in range(17)), "at most 16 named loads"),
-    (f"{LOAD} at n1", ["only a load with a name", 'load alice "add 1" every 10ms at n1']),
-    (f"{BOB}; load off bob", "write: load bob off"),
-    (f"{BOB}; expect outage:bob at most 1s", "write: expect outage of bob at most 1s"),
-    (f"{BOB} timeout 0s", "longer than 0"),
-    (f"{BOB}; load bop off", "no load is called 'bop'"),
-    (f"{BOB}; expect outage of bop at most 1s", "did you mean 'bob'"),
-    (f"{BOB}; expect outage of carol at most 1s", "the loads are"),
-    (f"{BOB}; expect unserved_reads of bob 0", "'bob' only writes"),
-    (f"{BOB}; expect unserved_writes at most 101%", "no share"),
-    (f'{BOB}; load bob read "get" every 1s', "writes in an earlier line"),
-    (f"{LOAD}; stop load", "write: load off"),
-])
+@pytest.mark.parametrize(
+    ("lines", "said"),
+    [
+        ('load read "get" every 1s', "'read' cannot name a load"),
+        ('load off "add 1" every 1s', "'off' cannot name a load"),
+        ('load n1 "add 1" every 1s', "is a node, not a client"),
+        (f'load {"x" * 32} "add 1" every 1s', "at most 31 characters"),
+        ("; ".join(f'load c{i} "add 1" every 1s' for i in range(17)), "at most 16 named loads"),
+        (f"{LOAD} at n1", ["only a load with a name", 'load alice "add 1" every 10ms at n1']),
+        (f"{BOB}; load off bob", "write: load bob off"),
+        (f"{BOB}; expect outage:bob at most 1s", "write: expect outage of bob at most 1s"),
+        (f"{BOB} timeout 0s", "longer than 0"),
+        (f"{BOB}; load bop off", "no load is called 'bop'"),
+        (f"{BOB}; expect outage of bop at most 1s", "did you mean 'bob'"),
+        (f"{BOB}; expect outage of carol at most 1s", "the loads are"),
+        (f"{BOB}; expect unserved_reads of bob 0", "'bob' only writes"),
+        (f"{BOB}; expect unserved_writes at most 101%", "no share"),
+        (f'{BOB}; load bob read "get" every 1s', "writes in an earlier line"),
+        (f"{LOAD}; stop load", "write: load off"),
+    ],
+)
 def test_mistakes(t, lines, said):
     run(t, f"cluster 3; {lines}").expect(2, err=said)
 
@@ -102,8 +120,9 @@ def test_two_waits_give_the_events_of_one(t):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("bound", ["outage of bob at most 99ms",
-                                   "unserved_writes of bob at most 5"])
+@pytest.mark.parametrize(
+    "bound", ["outage of bob at most 99ms", "unserved_writes of bob at most 5"]
+)
 def test_shrinking_keeps_the_client_of_the_bound(t, bound):
     script = f'cluster 3; elect n1; load alice "add 1" every 1s; {BOB} at n1 timeout 2s; isolate n1'
     run(t, f"{script}; advance 300ms; expect {bound}").expect(1)

@@ -77,11 +77,10 @@ def test_the_alternative_text_of_a_picture_has_no_escapes(t: Case) -> None:
     assert "   :alt: <n1> leads *again*\n" in t.read("out/rst/x.rst")
 
 
-def test_an_option_without_an_effect_gets_a_warning(t: Case) -> None:
+def test_an_option_without_an_effect_fails(t: Case) -> None:
     said = "reconnect_after has no effect without 'option network tcp'"
     script = "cluster 3; option reconnect_after 5s; elect n1"
-    t.wavetank("check", write(t, script)).expect(0, err=["x.scenario:2:", said])
-    t.wavetank("run", "--measure", "x.scenario").expect(0, err=said, out="had no effect")
+    t.wavetank("run", write(t, script)).expect(1, out=["x.scenario:2:", said])
     assert not t.wavetank("run", "--option", "network=tcp", "x.scenario").expect(0).err
     assert not t.wavetank("run", write(t, f"with network messages tcp; {script}")).expect(0).err
     t.wavetank("run", "--option", "reconnect_after=5s", write(t, LED)).expect(0, err=said)
@@ -98,8 +97,8 @@ def test_an_option_without_an_effect_gets_a_warning(t: Case) -> None:
     ],
 )
 def test_a_client_suffers_its_own_links(t: Case, fault: str, client: str, suffers: bool) -> None:
-    script = f'{LED}; load near "add 1" every 20ms at n3; load far "add 1" every 20ms; {fault}; '
-    script += f"advance 100ms; expect outage of {client} at most 50ms"
+    script = f'tolerant; {LED}; load near "add 1" every 20ms at n3; load far "add 1" every 20ms; '
+    script += f"{fault}; advance 100ms; expect outage of {client} at most 50ms"
     out = t.wavetank("run", write(t, script)).expect(int(suffers)).out
     assert ("lossy link with n1" in out or "held link with n1" in out) == suffers
 

@@ -1,5 +1,7 @@
 """A repair keeps the story: it adds a missing step or changes an argument, and deletes no fault."""
 
+import re
+
 import pytest
 from harness import Case
 from rerun_cases import changes
@@ -11,10 +13,10 @@ DONE = "settle\nexpect w ok\n"
 BACKED_UP = (
     LED + 'converge\nbackup n3 as monday\npropose n1 "add 5"\nconverge\nisolate n3\ncrash n3\n'
 )
-TWO_PARTITIONS = """\
+ADDED_CUTS = """\
 cluster 5
 elect n1
-partition n1 n2 | n3 n4 n5
+cut n1 n2 <-> n3 n4 n5
 elect n3
 partition n1 n2 n3 | n4 n5
 propose n3 "add 1" as w
@@ -24,7 +26,7 @@ STALE_CANDIDATE = LED + 'isolate n3\npropose n1 "add 1"\nsettle\ncrash n1\nheal\
 
 # Each scenario, and the first change of its report.
 FIRST = {
-    "partitions add up": (TWO_PARTITIONS, "with `heal` before line 5"),
+    "cuts add up": (ADDED_CUTS, "with `heal n1 n2 <-> n3 n4 n5` before line 5"),
     "heal ends no hold": (
         f"{LED}hold disk n2 n3\n{WRITE}settle\nexpect w pending\nheal\n{DONE}",
         "with `release disk n2 n3` before line 8",
@@ -118,7 +120,7 @@ def test_any_delay_suggests_a_longer_timeout(t: Case, delay: str) -> None:
 
 
 def test_a_wait_for_a_leader_excludes_the_one_that_is_cut_off(t: Case) -> None:
-    text = "cluster 3\nawait leader within 2s\nlet old = leader\nisolate old\n"
+    text = "cluster 3\nawait leader within 2s\nlet old = leader\nhold AppendEntries\n"
     found = changes(t, text + "await leader within 2s\nexpect leader other than old\n")
     assert "with `await leader other than old within 2s` in place of line 5" in found
 
@@ -189,10 +191,10 @@ def shrunk(t: Case, text: str) -> tuple[str, str]:
 
 
 @pytest.mark.slow
-def test_two_partitions_that_add_up_stay_two(t: Case) -> None:
-    text, report = shrunk(t, TWO_PARTITIONS)
-    assert text.count("\n  partition ") == 2
-    assert changes_in(report)[0].startswith("with `heal` before line")
+def test_two_cuts_that_add_up_stay_two(t: Case) -> None:
+    text, report = shrunk(t, ADDED_CUTS)
+    assert len(re.findall(r"\n  (?:partition|cut|isolate) ", text)) == 2
+    assert changes_in(report)[0].startswith("with `heal")
 
 
 @pytest.mark.slow
@@ -206,6 +208,6 @@ def test_a_candidate_with_a_stale_log_stays_one(t: Case) -> None:
 def test_an_impossible_command_keeps_its_reason_or_says_so(t: Case) -> None:
     _, report = shrunk(t, LED + 'propose n1 "add 1"\nconverge\npropose n1 "add 1"\nheartbeat n2\n')
     assert "with `heartbeat leader` in place of" in report
-    t.write("x.scenario", LED + "restart n2\n")
+    t.write("x.scenario", LED + "resume n2\n")
     done = t.wavetank("shrink", "x.scenario")
     done.expect(1, out="The reason could not be verified", not_out="Why it waits")

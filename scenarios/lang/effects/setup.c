@@ -63,11 +63,16 @@ static void review_options(lang_run *r)
     const lang_line *reconnect = option_line(r->s, "reconnect_after");
     const bool is_compared = r->s->config.options.network == SIM_NETWORK_TCP ||
                              (r->s->axes_n && option_line(r->s, "network"));
-    if (reconnect && !is_compared)
-        lang_note_wrong_line(
-            r, reconnect, SCENARIO_IDLE_WRONG,
-            (lang_miss){"the option reconnect_after has no effect without 'option network tcp'",
-                        "add: option network tcp"});
+    if (is_compared)
+        return;
+    const lang_miss miss = {
+        "the option reconnect_after has no effect without 'option network tcp'",
+        "add: option network tcp"};
+    if (reconnect)
+        lang_note_wrong_line(r, reconnect, SCENARIO_IDLE_WRONG, miss);
+    else /* `--option` may be meant for the other scenarios of the command */
+        lang_warn_in_runs(&r->out->warnings, lang_place_of(r->s->setup_last, NULL), miss.hint,
+                          miss.text);
 }
 
 static void review_engine(lang_run *r)
