@@ -51,12 +51,13 @@ def test_what_has_no_counterpart_is_named(t):
 
 
 @pytest.mark.parametrize("guess", [
+    "render --seeds 1..3",
     "render --last 20", "render --first 20", "render --from n1", "run --sede 1..3",
     "run --config raft.toml", "replay --until crash", "run --sedes 5",
 ])  # fmt: skip
 def test_no_command_is_suggested_with_a_refused_value_or_another_meaning(t, guess):
     done = t.wavetank(*guess.split(), t.write("x.scenario", "cluster 3\n")).expect(2)
-    assert "x.scenario" not in hint(done)
+    assert hint(done) == f"see: wavetank {guess.split()[0]} --help"
 
 
 def test_commands_for_the_debugger_go_through_a_pipe(t):

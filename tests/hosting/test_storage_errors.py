@@ -85,7 +85,7 @@ def test_the_report_names_the_error_and_its_repair(t):
         1,
         out=[
             "n2 is down (storage error, line 6).",
-            "with `disk n2 ok` before line",
+            "with `heal n3` before line",
             "storage error: write W3 fails",
             "crash (storage error)",
         ],

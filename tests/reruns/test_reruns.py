@@ -40,9 +40,17 @@ def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) 
 
 
 def test_a_wait_comes_first_and_the_end_of_a_fault_last(t: Case) -> None:
-    text = 'cluster 3\nelect n1\ndisk n2 n3 slow 2s\nadvance 1ms\npropose n1 "add 1" as w\n'
-    wait, _, end = changes(t, text + "await w ok within 1s\n")
-    assert wait.startswith("with `await w ok within 3s`") and end.startswith("with `disk n2 n3 ok`")
+    text = "cluster 3\nelect n1\nlink n1 -> n2 n3 latency 100ms\nadvance 60ms\n"
+    *first, last = changes(t, text + 'propose n1 "add 1" as w\nawait w ok within 90ms\n')
+    assert first[0].startswith("with `await w ok within 270ms`"), first
+    assert last.startswith("with `link n1 -> n2 n3 ok`")
+
+
+def test_a_quiet_run_makes_reruns_only_for_its_junit_file(t: Case) -> None:
+    t.write("x.scenario", DISRUPTION)
+    t.wavetank("run", "-q", "x.scenario").expect(1, "Why it failed", not_out=[HEADING, "reruns"])
+    t.wavetank("run", "-q", "--junit", "x.xml", "x.scenario").expect(1)
+    assert HEADING in t.read("x.xml")
 
 
 def test_a_guard_from_the_command_line_can_be_turned_off(t: Case) -> None:

@@ -81,9 +81,10 @@ CASES = {
     "a later line chooses the wait": (
         WRITE + "expect w ok\nexpect n2 commit 2\n", ["with `converge` before line 4"]
     ),
+    "a later fault must act": (WRITE + "expect w ok\ndisk n2 fail\n", []),
     "messages outlive their sender": (
         WRITE + "crash n1\nawait leader within 5s\nsettle\nexpect w not committed\n",
-        ["with `drop all` before line 4", 'with `propose n2 "add 1" as w` in place of line 3'],
+        ["with `drop all` before line 4"],
     ),
     "an earlier line must still hold": (
         "cluster 3\nelect n1\ncrash n1\nexpect no leader\nexpect n1 leader\n", []

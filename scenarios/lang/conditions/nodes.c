@@ -333,7 +333,7 @@ static bool parse_point(lang_parser *p, lang_predicate *out)
         return true;
     if (!t->quoted && sim_parse_u64(t->text, t->len, &out->number))
         return true;
-    return lang_mistake(p, t, lang_format(p->arena, "write: %s 3, or %s 3@2 (index@term)", name, name),
+    return lang_mistake(p, t, lang_format(p->arena, "it is like '%s 3', or '%s 3@2' (index@term)", name, name),
                         "%s is neither an index nor index@term", lang_q(p, t));
 }
 

@@ -106,6 +106,15 @@ draft_word draft_quote(mender *m, const draft *d, uint32_t first, uint32_t end)
     return (draft_word){token, NULL};
 }
 
+draft_word draft_quote_rest(mender *m)
+{
+    const lang_line *line = m->parser->line;
+    const char *start = line->source + line->tokens[line->n > 1].offset;
+    const draft_word rest = {.token.text =
+                                 sim_arena_text(&m->arena, start, (size_t)(line->end - start))};
+    return draft_quote(m, &(draft){.words = {rest}, .n = 1}, 0, 1);
+}
+
 const char *draft_line(mender *m, const draft *d)
 {
     lang_token tokens[DRAFT_WORDS_MAX];

@@ -53,13 +53,19 @@ static bool parts_groups(const mender *m, const char *word)
 }
 
 /* Whether the sign could be meant where the parser has stopped. */
-static bool may_mean_sign(const mender *m, const draft *d, const draft_verdict *v,
-                          const char *sign)
+static bool may_mean_sign(mender *m, const draft *d, const draft_verdict *v, const char *sign)
 {
     if (draft_is(d, v->at, "every each") && isdigit((unsigned char)*draft_text(d, v->at + 1)))
         return false; /* that is an interval */
     if (strcmp(sign, "<->") == 0)
         return draft_is_node(m, d, v->at - 1);
+    if (strcmp(sign, "and") == 0 && draft_is_node(m, d, v->at - 1)) {
+        /* In `config n1, n2 last 2`, the list goes on. */
+        const draft list = draft_replace(m, d, v->at, 1, "");
+        const draft_verdict further = draft_judge(m, &list);
+        return !draft_is_node(m, &list, v->at) ||
+               (!further.is_valid && further.at <= v->at + 1);
+    }
     if (strcmp(sign, "|") == 0)
         return takes_groups(v) && parts_groups(m, draft_text(d, v->at));
     return true;
@@ -346,7 +352,8 @@ bool draft_add_quotes(mender *m, const draft *d, const draft_verdict *v, uint32_
         out->is_uncertain |= !is_surely_literal(d, i);
     }
     out->n = v->at;
-    draft_add(out, draft_quote(m, d, v->at, end));
+    draft_add(out,
+              v->at == 1 && end == d->n ? draft_quote_rest(m) : draft_quote(m, d, v->at, end));
     for (uint32_t i = end; i < d->n; i++)
         draft_add(out, d->words[i]);
     return end > v->at;

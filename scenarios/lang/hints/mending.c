@@ -288,42 +288,8 @@ static void keep_examples(mender *m, const draft *d, const draft_verdict *v, uin
     }
 }
 
-/* The command or condition is unknown, but a later word or a part of one says what it is about.
- */
-static void keep_examples_of_any_word(mender *m, const draft *line, const draft_verdict *v,
-                                      drafts *out)
-{
-    draft d = *line;
-    /* A word with a meaning came before, as for `up` in `speed up`.  In a line without a
-     * command, most words then lead to no guess by themselves. */
-    bool is_in_phrase = false;
-    for (uint32_t i = v->at; !out->n && i < d.n; i++) {
-        draft split;
-        keep_examples(m, &d, v, i, 2, out);
-        if (out->n || draft_is_node(m, &d, i) || lang_type_of(m->parser, &d.words[i].token))
-            continue;
-        if (draft_split_word(m, &d, &(draft_verdict){.at = i}, 0, &split))
-            d = split;
-        const char *word = draft_text(&d, i);
-        const scenario_command_info *row = lang_command_named(word, strlen(word));
-        /* These two fillers count as commands here. */
-        const bool is_filler = draft_is_filler(&d, i) && !draft_is(&d, i, "link partition");
-        const bool always_names_topic = draft_is(&d, i, "clock client latency");
-        if (row && !v->command && row->ops->phase != LANG_BLOCK && !is_filler) {
-            draft named = draft_replace(m, &d, 0, i, "");
-            named.doubts_n = 1; /* the words before the command are lost */
-            keep_best(m, &named, out);
-        } else if (always_names_topic || (!is_filler && (v->command || !is_in_phrase))) {
-            keep_examples(m, &d, v, i, 1, out);
-        }
-        if (!is_filler)
-            is_in_phrase = true;
-    }
-}
-
-/* The author's words fit no line, but one of them may be a guess.  The search widens from the
- * mistake: pairs of words around it, its word or the first after its fillers, the parts of its
- * word, and for an unknown command or condition any later word. */
+/* The author's words fit no line, but those at the mistake may be a guess: a pair of words
+ * around it, or its word, or the first after its fillers. */
 static bool show_examples(mender *m, const draft *d, const draft_verdict *v, drafts *out)
 {
     uint32_t at = v->at; /* the mistake, or the first word after its fillers */
@@ -341,16 +307,6 @@ static bool show_examples(mender *m, const draft *d, const draft_verdict *v, dra
         keep_examples(m, d, v, at, 2, out);
     if (!out->n && !is_subject)
         keep_examples(m, d, v, at, 1, out);
-    draft split;
-    if (!out->n && v->command && draft_split_word(m, d, v, 0, &split)) { /* `leader_count` */
-        const uint32_t last_part = v->at + split.n - d->n;
-        for (uint32_t i = v->at; !out->n && i <= last_part; i++)
-            keep_examples(m, &split, &(draft_verdict){.command = v->command}, i, 1, out);
-    }
-    const bool is_unknown_condition =
-        draft_takes_condition(v) && v->at == 1 && !v->similar && !m->parser->unknown_request;
-    if (!out->n && (!v->command || is_unknown_condition))
-        keep_examples_of_any_word(m, d, v, out);
     return out->n > 0;
 }
 

@@ -85,6 +85,9 @@ void draft_append(mender *m, draft *d, const char *text);
 draft draft_replace(mender *m, const draft *d, uint32_t at, uint32_t n, const char *text);
 /* The words from `first` up to `end` as one text in quotes. */
 draft_word draft_quote(mender *m, const draft *d, uint32_t first, uint32_t end);
+/* The same for all but the first word of the line at hand, with the punctuation that a draft
+ * has lost. */
+draft_word draft_quote_rest(mender *m);
 const char *draft_line(mender *m, const draft *d);
 /* Parses it as if it stood in the place of the line at hand, but changes nothing. */
 draft_verdict draft_judge(mender *m, const draft *d);

@@ -95,7 +95,7 @@ static const row mistakes[] = {
      "3:23+2 there is no node 'n9' in this cluster | the cluster is n1 n2 n3\n"
      "4:19+1 a node is missing here | write: expect NODES learners NODE…, or expect NODES learners nobody\n"
      "5:18+6 the members must be named here\n"
-     "6:20+2 '4x' is neither an index nor index@term | write: snapshot 3, or snapshot 3@2 (index@term)\n"},
+     "6:20+2 '4x' is neither an index nor index@term | it is like 'snapshot 3', or 'snapshot 3@2' (index@term)\n"},
 };
 
 static const row outcomes[] = {

@@ -254,7 +254,7 @@ static const struct mistake of_words[] = {
           "expect n1 last x\n"),
      "2:15+9 4@1 does not follow: expected index 3 | a log is written \"1@1 2@1 3@2\": index@term from 1 on\n"
      "3:15+3 the log must stand in \"quotes\" | write: expect n1 log \"1@1\"\n"
-     "4:16+1 'x' is neither an index nor index@term | write: last 3, or last 3@2 (index@term)\n"},
+     "4:16+1 'x' is neither an index nor index@term | it is like 'last 3', or 'last 3@2' (index@term)\n"},
     {"no with what it does not go with",
      TEXT("cluster 5\n"
           "expect no n1 leader\n"),

@@ -41,7 +41,8 @@ static bool is_checked_by_failed_line(const rerun_subject *x, const scenario_par
 }
 
 /* A request that goes to a follower is as good as removed.  So it goes to the leader, unless
- * the failed line is about its answer.  A candidate is replaced only if it has not won. */
+ * the failed line is about its answer, and for advice, asks for a redirect.  A candidate is
+ * replaced only if it has not won. */
 static void offer_other_nodes(rerun_candidates *out, size_t step, const scenario_part *part)
 {
     const rerun_subject *x = out->subject;
@@ -53,6 +54,9 @@ static void offer_other_nodes(rerun_candidates *out, size_t step, const scenario
         rerun_offer_variant(out, idea, part->first, part->end, "leader");
     if (is_candidate ? step < x->step && (!asked || sim_has(x->unchanged.leaders, asked))
                      : !is_checked_by_failed_line(x, idea.about))
+        return;
+    const bool wants_redirect = rerun_find_word(rerun_line_of(x, x->step), "redirect");
+    if (x->seeks_advice && !is_candidate && leader && !wants_redirect)
         return;
     offer_let_names(out, idea, part, "");
     const sim_config *config = scenario_config(x->s);

@@ -360,7 +360,7 @@ static bool confirm(edit_search *search, rerun_change *change)
             search->refuted = *change;
         return false;
     }
-    change->is_advice = true;
+    change->is_advice = rerun_try_whole(x, change, x->seed).passes;
     rerun_add_found(search->s, change, search->s->seeds);
     return true;
 }

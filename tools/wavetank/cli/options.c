@@ -30,24 +30,15 @@ static bool stop(cmd_args *args, int code)
     return false;
 }
 
-static bool unknown_option(const cmd_option *options, const char *command, const char *given,
+static bool unknown_option(const char *command, const char *given,
                            cmd_args *args)
 {
-    const char *names[CMD_OPTIONS_MAX + 1];
-    size_t n = 0;
-    for (const cmd_option *o = options; o->name; o++)
-        names[n++] = o->name;
-    names[n++] = "help";
     size_t len = strcspn(given, "=");
     sim_text word = {0}, hint = {0};
     sim_text_add(&word, given, len);
-    const char *near =
-        strncmp(word.at, "--", 2) == 0 ? sim_text_nearest(word.at + 2, names, n) : NULL;
     const char *corrected = guess_command();
     if (corrected)
         sim_text_put(&hint, corrected);
-    else if (near)
-        sim_text_format(&hint, "did you mean --%s?", near);
     else
         sim_text_format(&hint, "see: wavetank %s --help", command);
     cmd_mistake(hint.at, "%s: there is no option %s", command, word.at);
@@ -129,7 +120,7 @@ static bool parse_long(const cmd_option *options, int argc, char **argv, int *i,
     size_t len = strcspn(given, "=");
     int k = find_long(options, given, len);
     if (k < 0)
-        return unknown_option(options, argv[0], argv[*i], args);
+        return unknown_option(argv[0], argv[*i], args);
     const cmd_option *o = &options[k];
     bool has_value = given[len] == '=';
     if (!o->value && has_value) {
@@ -153,12 +144,12 @@ static bool parse_letters(const cmd_option *options, int argc, char **argv, int 
 {
     /* Otherwise -seed=4 would be -s with the value "eed=4". */
     if (find_long(options, argv[*i] + 1, strcspn(argv[*i] + 1, "=")) >= 0)
-        return unknown_option(options, argv[0], argv[*i], args);
+        return unknown_option(argv[0], argv[*i], args);
     for (const char *at = argv[*i] + 1; *at; at++) {
         int k = find_letter(options, *at);
         if (k < 0) {
             char given[] = {'-', *at, '\0'};
-            return unknown_option(options, argv[0], at == argv[*i] + 1 ? argv[*i] : given, args);
+            return unknown_option(argv[0], at == argv[*i] + 1 ? argv[*i] : given, args);
         }
         if (!options[k].value) {
             args->value[k] = "";
