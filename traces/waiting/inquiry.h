@@ -134,6 +134,7 @@ typedef struct inquiry {
     const trace_event *named_request; /* the attempt that the text is about */
     const trace_event *awaited;       /* see trace_waiting.request */
     const trace_event *stuck_append;  /* see trace_waiting.append */
+    const trace_event *replacement;   /* of the awaited entry, which is the way back; or NULL */
     const trace_event *ended_request; /* the attempt whose answer is all that a part rests on */
 
     const trace_event *stalled_send; /* the awaited message that TCP repeats first, or NULL */

@@ -62,7 +62,8 @@ static bool prefers_request(const trace *t, const trace_trail *of_request,
 }
 
 /* The first of these that exists wins:
- * 1. the reason's own trail, which only a reason about an outage or a bound can have;
+ * 1. the reason's own trail, which only a reason about an outage, a bound or a replaced entry
+ * has;
  * 2. the way of the event's request, or the way through the reason's events to its faults;
  * 3. the events that the reason cites, although they lead to no fault. */
 void debugger_begin_trail(debugger_outages *d, uint64_t seq)
