@@ -27,7 +27,7 @@ CASES = {
         f"{OVERWRITTEN}; expect n1 has w", "n2 replaced 2@1 on n1 with 2@2 (line 7).", "lasted"
     ),
     "an entry that another node has lost": (
-        f"{OVERWRITTEN}; expect n3 has w", "n2 replaced 2@1 on n1 with 2@2", "lasted"
+        f"{OVERWRITTEN}; await n3 has w within 1s", "Why it failed\n  n2 replaced 2@1", "lasted"
     ),
     "an entry that cannot commit any more": (
         f"{OVERWRITTEN}; expect w committed", "n2 replaced 2@1 on n1 with 2@2", "lasted"

@@ -179,8 +179,7 @@ bool wait_conclude(inquiry *q, wait_verdict verdict, trace_waiting *out)
     out->has_failed = q->has_failed || is_plain_expect(q);
     out->request = wait_seq(q->awaited);
     out->append = wait_seq(q->stuck_append);
-    if (q->replacement)
-        out->trail = (trace_trail){.at = {q->replacement->seq}, .n = 1};
+    out->replacement = wait_seq(q->replacement);
     wait_close(q);
     return verdict != WAIT_NOTHING_WAITS;
 }

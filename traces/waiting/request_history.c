@@ -170,7 +170,7 @@ bool wait_say_replaced(inquiry *q, sim_id id, wait_request r)
     wait_say(q, WAIT_SUBJECT, "%s replaced %s on %s with %s (%s)",
              wait_name(q, trace_sender(delivery)), wait_entry(q, entry), wait_name(q, id),
              wait_entry(q, trace_entry_at(q->past, id, index)), wait_moment(q, removal));
-    q->explained = q->is_complete = true;
+    q->explained = q->is_complete = q->has_failed = true;
     q->replacement = removal;
     return true;
 }

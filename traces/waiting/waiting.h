@@ -73,6 +73,7 @@ typedef struct trace_waiting { /* plain data; nothing needs to be freed */
         append; /* the seq at which a leader appended the entry that it cannot commit, or 0 */
     sim_set counted;           /* the servers of which a line counts messages or timers */
     uint64_t counted_since;    /* the seq from which it counts */
+    uint64_t replacement;      /* the event that has overwritten the awaited entry, or 0 */
     trace_trail trail;         /* empty unless it is about an outage or a bound */
     trace_counted_terms terms; /* empty unless it is about a bound on elections */
     bool awaits_reruns;        /* they may refute that, so a NUL ends the report before it */

@@ -71,7 +71,7 @@ void debugger_begin_trail(debugger_outages *d, uint64_t seq)
     const trace_event *e = trace_event_numbered(d->t, seq);
     trace_waiting why = {0};
     const bool has_reason = find_reason(d->t, e, &why);
-    trace_trail trail = why.trail;
+    trace_trail trail = why.replacement ? (trace_trail){{why.replacement}, 1} : why.trail;
     if (!trail.n) {
         if (has_reason)
             trail = trace_trail_of_reason(d->model, seq, &why);
