@@ -55,7 +55,7 @@ SEPARATORS = {
     "..": ["-", " to ", "..."],
 }
 UNITS = {"ms": [" ms", "msec", " milliseconds", "m", ""], "s": [" s", "sec", " seconds", ""]}
-FILLERS = "the all is node to a then now of only not exactly at with from for".split()
+FILLERS = "the all is node to a then now of only not exactly at with from for"
 NODE = r"\bn\d+\b"
 
 
@@ -103,7 +103,7 @@ def change_quotes(line: str, rng: random.Random) -> str:
 
 
 def add_filler(line: str, rng: random.Random) -> str:
-    return replace_one(line, r"(?<=\S) ", lambda _: f" {rng.choice(FILLERS)} ", rng)
+    return replace_one(line, r"(?<=\S) ", lambda _: f" {rng.choice(FILLERS.split())} ", rng)
 
 
 def with_slip(text: str, rng: random.Random) -> tuple[str, int]:

@@ -478,7 +478,7 @@ static const char *without_unfit_node(mender *m, const draft *as_written,
         return NULL;
     name = sim_arena_text(&m->arena, name + 1, strcspn(name + 1, "'"));
     const lang_parser *p = m->parser;
-    for (sim_id id = 1; id <= p->s->config.nodes; id++) {
+    for (uint32_t id = 1; id <= p->s->config.nodes; id++) {
         const char *const rivals[] = {p->names[id], name};
         if (strcmp(p->names[id], name) != 0 &&
             sim_text_nearest(draft_text(as_written, own->at), rivals, 2) == p->names[id])
