@@ -135,7 +135,12 @@ bool lang_set_failure_aside(lang_run *r);
 
 /* A request was made, unless id is 0: its number is kept under its name. */
 bool lang_keep_request(lang_run *r, const lang_args *a, uint64_t id);
-const char *lang_request_name(const lang_run *r, const lang_args *a); /* or NULL */
+/* Or NULL. */
+static inline const char *lang_request_name(const lang_run *r, const lang_args *a)
+{
+    return a->request ? r->s->names[a->request - 1] : NULL;
+}
+
 
 /* ---- selectors.c ------------------------------------------------------------------- */
 

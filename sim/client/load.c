@@ -45,15 +45,6 @@ sim_us sim_loads_due(const sim *t)
     return due > t->now ? due : t->now;
 }
 
-void sim_load_ask(sim *t, sim_steady_client *c, uint64_t request, sim_id node, uint64_t cause)
-{
-    sim_input_request(t, request, node, cause);
-    if (c->was_accepted)
-        return;
-    const sim_status status = (sim_status)sim_request_record(t, request)->status;
-    c->was_accepted = status == SIM_STATUS_PENDING || status == SIM_STATUS_OK;
-}
-
 static void propose(sim *t, sim_steady_client *c)
 {
     const sim_id leader = c->load.nodes ? 0 : sim_newest_leader(t);

@@ -137,6 +137,15 @@ static void attempt(sim *t, sim_trip *trip, sim_id server)
     travel(t, trip, SIM_TRIP_OUTWARD);
 }
 
+void sim_load_ask(sim *t, sim_steady_client *c, uint64_t request, sim_id node, uint64_t cause)
+{
+    sim_input_request(t, request, node, cause);
+    if (c->was_accepted)
+        return;
+    const sim_status status = (sim_status)sim_request_record(t, request)->status;
+    c->was_accepted = status == SIM_STATUS_PENDING || status == SIM_STATUS_OK;
+}
+
 static void reach_server(sim *t, sim_steady_client *c)
 {
     sim_trip *trip = &c->trip;

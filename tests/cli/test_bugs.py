@@ -56,12 +56,20 @@ def test_every_bug_is_caught(t):
     t.wavetank("run", "--out", t.path("out"), "--quiet", BUGS, cwd=ROOT).expect(0)
 
 
+# One of their lines acts only because of the bug.
+IDLE_WITHOUT_THE_BUG = (
+    "change_before_own_term", "half_is_quorum", "joint_new_only", "transfer_takes_writes"
+)  # fmt: skip
+
+
 def test_every_twin_passes(t):
     os.makedirs(t.path("twins"))
     for name in scenarios():
         twin = re.sub(r"^bug .*\n|^ *expect violation .*\n", "", text_of(name), flags=re.M)
         twin = re.sub(r"^( *)never ", r"\1await ", twin, flags=re.M)
         check(twin != text_of(name), name)
+        if name.removesuffix(".scenario") in IDLE_WITHOUT_THE_BUG:
+            twin = "tolerant\n" + twin
         with open(t.path("twins/" + name), "w", encoding="utf-8") as f:
             f.write(twin)
     t.wavetank("run", "--out", t.path("out"), "--quiet", t.path("twins")).expect(0)

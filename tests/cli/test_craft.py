@@ -48,8 +48,8 @@ def test_the_adapter_keeps_the_librarys_contract(t):
             cluster 2; timeout n1; settle until n1 leader; drop all
             inject n2 -> n1 AppendEntriesReply ok no prev 0; settle; expect n2 last 1@1""",
         "non_voter_keeps_its_timer": """
-            cluster 2; learner n3; preset elected n1; hold disk n3; promote n3; settle; isolate n3
-            timeout n3; release disk n3; await n3 candidate within 1s""",
+            cluster 2; learner n3; tolerant; preset elected n1; hold disk n3; promote n3; settle
+            isolate n3; timeout n3; release disk n3; await n3 candidate within 1s""",
         "interrupted_addition_can_be_repeated": """
             cluster 3; spare n4; preset elected n1; isolate n4; add n4 as early
             await early refused within 10s; heal; add n4 as again; await again ok within 1s"""})

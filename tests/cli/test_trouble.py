@@ -253,8 +253,13 @@ def test_a_program_that_is_not_there_is_a_mistake(t):
 BY_THE_CLOCK = """echo '{"do": [{"do": "save", "vote": "n1", "term": 1'$(date +%N)'}]}'"""
 
 
-def test_an_engine_is_held_to_its_word_that_it_is_deterministic(t):
+def two_by_the_clock(t):
     two_scenarios(t, BY_THE_CLOCK)
+    t.write("a.scenario", "tolerant\n" + t.read("a.scenario"))  # it starts no election
+
+
+def test_an_engine_is_held_to_its_word_that_it_is_deterministic(t):
+    two_by_the_clock(t)
     r = t.wavetank("run", "--engine", ENGINE, "a.scenario", "b.scenario")
     r.expect(1, out=["failed       a  the engine 'bad' is not deterministic: the same run took "
                      "another course", "one run and the next differ from event 4 on",
@@ -262,7 +267,7 @@ def test_an_engine_is_held_to_its_word_that_it_is_deterministic(t):
 
 
 def test_one_that_says_it_is_not_runs_once(t):
-    two_scenarios(t, BY_THE_CLOCK)
+    two_by_the_clock(t)
     t.write("bad.sh", t.read("bad.sh").replace('"version"', '"deterministic": false, "version"'))
     t.wavetank("run", "--engine", ENGINE, "--engine-log", "log", "a.scenario").expect(0)
     check(t.read("log").count('"call":"timer"') == 1, "it ran more than once")

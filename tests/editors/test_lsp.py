@@ -14,7 +14,7 @@ from lsp_session import START, ask, changed, frame, hints, opened, problems, ses
 
 
 def test_effects_and_failures_have_utf16_positions(t):
-    text = 'cluster 3\r\nelect n1 # é😀\r\nlet old = leader\r\nexpect old term 2\r\n'
+    text = "cluster 3\r\nelect n1 # é😀\r\nlet old = leader\r\nexpect old term 2\r\n"
     found, shown, mistake = session(
         t, opened(t, text), ask(t, "inlayHint"), changed(t, 'cluster 3\npropose n1 "😀" oops\n')
     )
@@ -201,12 +201,13 @@ def test_links_restarts_and_damaged_disks_have_hints(t):
         "crash c": "c crashed",
         "corrupt disk c vote": "c disk damaged (vote)",
         "restart c": "c refuses to start (corrupt vote)",
+        "expect c crashed": "holds",
         "expect c up": "the run ends here",
     }
     found, shown = session(t, opened(t, NAMED + "\n".join(lines)), ask(t, "inlayHint"))
     for hint, wanted in zip(hints(shown)[-len(lines) :], lines.values(), strict=True):
         check(hint[2].startswith(f"# {wanted}"), (hint, wanted))
-    check(problems(found) == [(13, 0, "expected c up, found c crashed")], found)
+    check(problems(found) == [(14, 0, "expected c up, found c crashed")], found)
 
 
 def test_includes_come_from_the_editor_or_the_disk(t):

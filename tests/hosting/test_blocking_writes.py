@@ -19,7 +19,8 @@ def test_a_write_is_durable_at_once_until_the_disk_is_held(t):
 
 
 def test_only_the_calls_of_a_delayed_disk_say_so(t):
-    play(t, [*LEADS, "hold disk n1", step("n1")], "--engine-log", "calls", **BLOCKING).expect(0)
+    steps = ["tolerant", *LEADS, "hold disk n1", step("n1")]
+    play(t, steps, "--engine-log", "calls", **BLOCKING).expect(0)
     told = ["slow_disk" in line for line in t.lines("calls") if '"call":"propose"' in line
             or '"call":"timer"' in line or '"call":"campaign"' in line]  # fmt: skip
     check(told[:2] == [False, True], t.read("calls"))

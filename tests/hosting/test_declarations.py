@@ -106,7 +106,7 @@ def test_the_success_of_a_write_needs_answers(t, greeting, code):
 
 
 def test_reports_that_are_turned_off_are_dropped(t):
-    steps = ["cluster 3", step("n1", {"do": "applied", "index": 7})]
+    steps = ["cluster 3", "tolerant", step("n1", {"do": "applied", "index": 7})]
     run(t, steps, cannot=[]).expect(1, out="reports its apply path, but has not declared that")
     run(t, steps, cannot=["applied"]).expect(0)
     run(t, steps, can=["applied"], cannot=["applied"]).expect(0)

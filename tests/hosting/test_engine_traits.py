@@ -43,6 +43,6 @@ def test_a_promotion_that_adds_a_stopped_node_again_is_not_applicable(t):
 
 
 def test_a_refused_transfer_leaves_no_target_in_an_answer_without_state(t):
-    refusal = step("n1", command="transfer n1 -> n2", refused="unknown_node")
-    steps = ["cluster 2", refusal, "expect n1 transferring nobody"]
+    refusal = step("n1", command="transfer n1 -> n2 as it", refused="unknown_node")
+    steps = ["cluster 2", refusal, "expect it refused and n1 transferring nobody"]
     play(t, steps, can=["transfer"]).expect(0, out="1 passed")

@@ -8,7 +8,8 @@ from build_folder import built
 SCENARIO = """cluster 3
 elect n1
 converge
-propose n3 "add 2"
+propose n3 "add 2" as w
+expect w refused
 crash n2
 propose n1 "add 1"
 advance 120ms

@@ -12,7 +12,9 @@ LOG = [noop(1), config(1), noop(1), config(1)]
 
 def given(t, steps, members_count):
     """Returns the last entry and the voters of each snapshot that the engine was given."""
-    result = play(t, ["cluster 4", *steps], "--engine-log", "log", members_count=members_count)
+    result = play(
+        t, ["cluster 4", "tolerant", *steps], "--engine-log", "log", members_count=members_count
+    )
     result.expect(0, out="1 passed")
     calls = [json.loads(line[2:]) for line in t.lines("log") if line.startswith("> ")]
     snapshots = [call for call in calls if call["call"] == "snapshot"]

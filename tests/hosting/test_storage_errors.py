@@ -40,8 +40,8 @@ NATIVE = {
     + "expect w ok",
     "ok ends both": "tolerant; " + LED + "disk n2 error write 5; disk n2 error read; disk n2 ok; "
     "crash n2; restart n2; " + WRITE + "expect n2 last 2",
-    "another mode ends none": LED + "disk n2 error write; disk n2 slow 1ms; " + WRITE
-    + "expect n2 crashed",
+    "another mode ends none": "tolerant; " + LED + "disk n2 error write; disk n2 slow 1ms; "
+    + WRITE + "expect n2 crashed",
     "a later count replaces": "tolerant; " + LED + "disk n2 error write 5; disk n2 error write; "
     + WRITE + "restart n2; converge; expect n2 last 2",
     "a held write": LED + "hold disk n2; " + WRITE + "disk n2 error write; release disk n2; "

@@ -206,5 +206,5 @@ def test_a_plug_in_has_all_three(t):
     )
     text = "advance 35ms\nhold disk n1\nadvance 10ms\ncrash n1\nrestart n1\nexpect n1 term "
     t.scenario("on.scenario", f"cluster 1\noption modes ticks\n{text}303\n")
-    t.scenario("off.scenario", f"cluster 1\n{text}0\n")
+    t.scenario("off.scenario", f"cluster 1\ntolerant\n{text}0\n")
     t.wavetank("run", "--engine", "./w.so", "on.scenario", "off.scenario").expect(0, "2 passed")

@@ -45,7 +45,8 @@ def test_two_waits_give_the_events_of_one(t):
         "cluster load outage elections; elect outage; expect outage leader and elections follower",
         "cluster 3; define load; elect n1; end; load; expect n1 leader",
         'cluster 1; elect n1; propose n1 "add 1" as outage; expect outage ok',
-        'cluster 3; elect n1; let elections = leader; request load "add 1"; expect elections term 1',
+        'cluster 3; elect n1; let elections = leader; request load "add 1"; '
+        "expect elections term 1",
     ],
 )
 def test_the_new_words_are_still_names(t, script):

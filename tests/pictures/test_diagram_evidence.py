@@ -85,7 +85,10 @@ def test_a_crash_says_what_it_loses(t):
         ("timeout n3; settle until n2 term 2", "loses T2, its vote (not on disk)"),
     ):
         all_say(draw(t, f"{start}{script}; crash n2"), lost)
-    check(not any("loses" in text for text in draw(t, start + "crash n2")), "a loss is invented")
+    check(
+        not any("loses" in text for text in draw(t, f"tolerant; {start}crash n2")),
+        "a loss is invented",
+    )
 
 
 def test_entries_with_different_commands_differ(t):
@@ -203,7 +206,8 @@ def test_an_attempt_that_only_opens_a_session_says_so(t):
 
 
 def test_a_retry_stands_below_the_answer_that_caused_it(t):
-    script = 'cluster 3; preset elected n1; crash n1; request c "add 1" to n2; advance 1ms'
+    script = 'cluster 3; preset elected n1; crash n1; request c "add 1" to n2 as w; advance 1ms'
+    script += "; expect w pending"
     for text in draw(t, script):
         check(0 < text.find("told: not_leader") < text.find("told: timeout"), text)
 

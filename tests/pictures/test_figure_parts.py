@@ -148,6 +148,7 @@ def test_a_note_names_a_client_that_has_no_lifeline(t):
 
 
 FOLLOWER_READ = """cluster F L P
+tolerant
 preset elected L
 figure "A read at a follower"
   read F "get" as r

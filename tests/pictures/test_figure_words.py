@@ -42,20 +42,20 @@ def test_a_legend_does_not_call_a_committed_entry_uncommitted(t, ending):
 @pytest.mark.parametrize(
     ("faults", "label"),
     [
-        ("partition n1 n2 | n3 n4 n5; partition n1 | n2 n3 n4 n5", "n1 | n2 | n3 n4 n5"),
+        ("partition n1 n2 | n3 n4 n5; isolate n1", "n1 | n2 | n3 n4 n5"),
         ("isolate n1; isolate n2", "n1 | n2 | n3 n4 n5"),
         ("cut n3 -> n4; partition n1 n2 | n3 n4 n5", "n1 n2 | n3 n4 n5 n3 → n4"),
     ],
 )
 def test_a_partition_has_the_sides_that_are_in_force(t, ending, faults, label):
-    run(t, f"cluster 5; preset elected n1; figure \"F\"; {faults}")
+    run(t, f'cluster 5; preset elected n1; figure "F"; {faults}')
     assert f"cut {label}" in drawn(t, ending)
 
 
 @pytest.mark.parametrize(
     ("faults", "pair"),
     [
-        ("partition n1 n2 | n3 n4 n5; partition n1 | n2 n3 n4 n5", "n2 and n3"),
+        ("cut n1 n2 <-> n3 n4 n5; partition n1 | n2 n3 n4 n5", "n2 and n3"),
         ("isolate n4; partition n1 | others", "n2 and n4"),
         ("partition n1 n2 | n3 n4 n5; heal; partition n1 | n2 n3 n4 n5", None),
         ("partition n1 n2 | n3 n4 n5; partition n1 | n2 | n3 n4 n5", None),

@@ -212,7 +212,7 @@ def test_more_than_four_clients_share_a_lifeline(t):
 
 
 def test_a_request_to_a_crashed_node_is_lost(t):
-    _, _, mermaid = draw(t, LED + 'figure "Down"\ncrash n2\nrequest ann "add 1" to n2\n')
+    _, _, mermaid = draw(t, f'tolerant\n{LED}figure "Down"\ncrash n2\nrequest ann "add 1" to n2\n')
     assert re.findall(r"client_1 [-:].*", mermaid.split("autonumber")[1])[-1:] == [
         "client_1 -x n2 : add 1, node is down"
     ]

@@ -39,15 +39,18 @@ def test_an_answer_is_not_told_before_it_arrives(t, time, arrives):
     assert any(row.endswith("ok, returns 1") for row in rows(t)) == arrives
 
 
-FAR = "cluster 3\npreset elected n1\nlink n2 <-> n3 latency 30ms\n"
+FAR = "cluster 3\ntolerant\npreset elected n1\nlink n2 <-> n3 latency 30ms\n"
 FAR += 'load bob "add 1" every 1s to n3 at n2 timeout 200ms\n'
 
 
-@pytest.mark.parametrize(("lines", "said"), [
-    ("advance 40ms", "redirect to n1 → bob in flight"),
-    ("advance 90ms", "redirect to n1 .*add 1"),
-    ("crash n3\ncut n3 -> n2\nadvance 210ms", "write node is down.*times out"),
-])
+@pytest.mark.parametrize(
+    ("lines", "said"),
+    [
+        ("advance 40ms", "redirect to n1 → bob in flight"),
+        ("advance 90ms", "redirect to n1 .*add 1"),
+        ("crash n3\ncut n3 -> n2\nadvance 210ms", "write node is down.*times out"),
+    ],
+)
 def test_what_a_client_learns_from_a_follower(t, lines, said):
     assert re.search(said, " ".join(draw_words(t, f"{FAR}{lines}\n")))
 
@@ -68,7 +71,7 @@ def test_one_lost_request_does_not_label_a_long_outage(t, time, is_named):
 @pytest.mark.slow
 def test_a_server_whose_answer_is_lost_at_a_cut_gives_no_second_one(t):
     """It steps down and answers "unknown".  The write is committed after the heal."""
-    text = 'cluster 3\noption check_quorum on\npreset elected n1\nhold disk n2 n3\n'
+    text = "cluster 3\noption check_quorum on\npreset elected n1\nhold disk n2 n3\n"
     text += 'load bob "add 1" every 5s at n2 to n1 timeout 1s\nadvance 20ms\nisolate n1\n'
     text += "release disk n2 n3\nadvance 600ms\nheal\nadvance 500ms\n"
     words = " ".join(draw_words(t, text, "--engine", built_engine("hashicorp", "hashicorp.so")))

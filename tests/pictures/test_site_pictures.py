@@ -123,7 +123,7 @@ def test_shared_columns_do_not_mix_sites(t, seed, nodes_n):
 
 def test_many_loads_share_a_lifeline_for_each_site(t):
     places = "east", "west", "e2", "west", "tie", "east"
-    text = THREE + "preset elected e1\n"
+    text = THREE + "tolerant\npreset elected e1\n"
     text += "".join(f'load c{i} "add 1" every 1s at {at}\n' for i, at in enumerate(places))
     (path,) = draw(t, text + 'load far "add 1" every 1s\nadvance 10ms\n', "out", "--mermaid")
     assert [(name, box and box[1]) for _, name, box in markup_columns(path)] == [
@@ -135,7 +135,7 @@ def test_many_loads_share_a_lifeline_for_each_site(t):
 
 
 def test_a_client_beyond_column_32_has_its_outage(t):
-    text = "cluster 40\nsite far n40\npreset elected n1\nisolate far\n"
+    text = "cluster 40\ntolerant\nsite far n40\npreset elected n1\nisolate far\n"
     text += 'load web "add 1" every 100ms timeout 100ms at far\nadvance 300ms\n'
     path = draw(t, text, "out", "--svg", "--width", "4000")[-1]
     columns, root = svg_columns(path)
@@ -197,7 +197,7 @@ def test_a_client_stays_on_the_side_of_its_node_without_sites(t):
         ("near", "", "web n1 n2 n3"),
         ("far", "option n1 <-> others latency 30ms\n", "n1 web n2 n3"),
     ):
-        (path,) = draw(t, text.format(option), out, "--svg")
+        (path,) = draw(t, "tolerant\n" + text.format(option), out, "--svg")
         assert [name for _, name, _ in svg_columns(path)[0]] == order.split()
 
 

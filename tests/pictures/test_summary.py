@@ -80,7 +80,7 @@ def test_a_storage_error_precedes_the_step_down_that_it_causes(t):
 
 def test_the_storage_errors_of_a_library_that_retries_share_a_row(t):
     error = {"do": "storage_error", "op": "write", "what": "append"}
-    steps = ["cluster 1", "disk n1 error write 3", step("n1", error, error, error)]
+    steps = ["cluster 1", "tolerant", "disk n1 error write 3", step("n1", error, error, error)]
     play(t, steps, synchronous_writes=True, can=["storage_errors"]).expect(0)
     t.wavetank("render", "--summary", "out/json/x.trace.jsonl").expect(0)
     said = sentences_of(t.path("out/summary/x.svg"))
@@ -206,7 +206,8 @@ STORIES = {
         ['n1 writes "add 1", "set 7", "add 2" to n2 n3: ok, the last returns 9'],
     ),
     "errors of the application in a run of writes": (
-        LED + "".join(f'propose n1 "add {n}"{" as w" * n.isalpha()}\n' for n in "1xy2")
+        LED
+        + "".join(f'propose n1 "add {n}"{" as w" * n.isalpha()}\n' for n in "1xy2")
         + 'settle\nexpect w ok "error" or w ok\n',
         ["ok, returns 1", '"add x", "add y" to n2 n3: ok, each returns "error: ', "ok, returns 3"],
     ),

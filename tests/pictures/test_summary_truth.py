@@ -40,12 +40,12 @@ STORIES = {
         "n3 receives a snapshot from n1 ~ is released\nn3 installs a snapshot up to 2@1",
     ),
     "one release of two holds": (
-        LED + "hold n1 -> n3 AppendEntries\nhold n1 -> n3 RequestVote\nadvance 100ms\n"
+        f"tolerant\n{LED}hold n1 -> n3 AppendEntries\nhold n1 -> n3 RequestVote\nadvance 100ms\n"
         "release n1 -> n3\nadvance 100ms\n",
         "RequestVote n1 → n3 is held ~ messages n1 → n3 are released",
     ),
     "a message that is released by its link": (
-        'cluster 3\ntimeout n1\nhold #1\nsettle\nrelease n1 -> n2\nsettle\n',
+        "cluster 3\ntimeout n1\nhold #1\nsettle\nrelease n1 -> n2\nsettle\n",
         "a message n1 → n2 is held ~ released: RequestVote n1 → n2",
     ),
     "a joint change": (
@@ -83,7 +83,8 @@ STORIES = {
         'from n1\n2 writes "add 1", "add 2" (2@1…3@1): ok, the last returns 3',
     ),
     "requests between the elections of their node": (
-        LED + 'isolate n3\ntimeout n3\nsnapshot n3\ntimeout n3\npropose n3 "add 1"\ntimeout n3\n',
+        f"tolerant\n{LED}isolate n3\ntimeout n3\nsnapshot n3\ntimeout n3\n"
+        'propose n3 "add 1"\ntimeout n3\n',
         "in term 2: ~ snapshot at n3: refused ~ in terms 3–4: ~ meanwhile, write",
     ),
     "a rival": ("cluster 3\ntimeout n1\ntimeout n2\nsettle\n", "n1 n3 voted for another)"),
@@ -197,7 +198,8 @@ def test_more_writes_need_no_more_rows(t, options, fault, targets):
     def told(rounds):
         writes = "".join(f'propose {node} "add 1"\n' for node in targets)
         steady = f"repeat {rounds}\n{writes}advance 10ms\nend\n"
-        said = story(t, f"cluster 3\n{options}elect n1\n{steady}{fault}\n{steady}advance 100ms\n")
+        start = f"cluster 3\ntolerant\n{options}elect n1\n"
+        said = story(t, f"{start}{steady}{fault}\n{steady}advance 100ms\n")
         counts = re.findall(r'(?:(\d+)(?:×| writes) )?"add 1".*: ok', said)
         assert sum(int(n or 1) for n in counts) == t.read(TRACE).count('"status":"ok"'), said
         return said

@@ -47,7 +47,7 @@ def test_a_command_has_its_verb_and_resolved_nodes(t):
         },
         "hold #99; settle": {"verb": "hold", "messages": "#99"},
         'request ann "add 1" as a': {"verb": "request", "request": "a"},
-        "never all commit 9 within 1ms": {
+        "never n1 n2 n3 commit 9 within 1ms": {
             "verb": "never",
             "subject": "commit",
             "about": "n1",
@@ -78,7 +78,7 @@ def test_an_expectation_has_the_parts_that_decide_it(t):
 
 def test_a_violation_has_its_rule_and_indexes(t):
     needs_bugs(t)
-    run(t, "cluster 3; bug read_unconfirmed; elect n1; isolate n1; elect n2; read n1 \"get\"")
+    run(t, 'cluster 3; bug read_unconfirmed; elect n1; isolate n1; elect n2; read n1 "get"')
     found = last_fields(t, "violation")
     check(found == {"rule": "stale_read", "one_index": 2, "other_index": 1}, found)
 

@@ -7,7 +7,7 @@ import pytest
 from harness import needs_bugs
 
 RESULT = "found/x-shrunk.scenario"
-TWO_LEADERS = "cluster 3; link all <-> all loss 60%; never n1 n2 leader within 3s"
+TWO_LEADERS = "cluster 3; link all <-> all loss 60%; never n1 leader and n2 leader within 3s"
 EARLY_REPLY = (
     "cluster 3; seed 30; bug reply_before_durable; option latency 1ms..40ms; elect n1; "
     'load "add 1" every 100ms; advance 400ms; advance 1s'
@@ -37,7 +37,8 @@ def check_needs_no_seed(t, result):
 @pytest.mark.slow
 def test_a_never_that_came_to_hold_gets_its_steps(t):
     check_needs_no_seed(t, shrink(t, TWO_LEADERS, "--seed", "11"))
-    assert commands(t) == ["elect n1", "isolate n1", "elect n2", "never n1 n2 leader within 3s"]
+    wait = "never n1 leader and n2 leader within 3s"
+    assert commands(t) == ["elect n1", "isolate n1", "elect n2", wait]
 
 
 @pytest.mark.slow

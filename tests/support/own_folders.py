@@ -14,7 +14,7 @@ def run(t, script, *steps, code=0, options=(), **plan):
     os.makedirs(t.path("tmp"), exist_ok=True)
     t.write("steps.json", json.dumps({"steps": steps, **plan}))
     t.write("seen", "")
-    t.scenario("x.scenario", "cluster 2\n" + script)
+    t.scenario("x.scenario", "cluster 2\ntolerant\n" + script)
     r = t.wavetank("run", "--engine", ENGINE, *options, "x.scenario", env={"TMPDIR": t.path("tmp")})
     r.expect(code)
     assert os.listdir(t.path("tmp")) == []
@@ -24,10 +24,16 @@ def run(t, script, *steps, code=0, options=(), **plan):
 def first_run(t, call, node):
     """A run is repeated to compare it."""
     seen = [json.loads(line) for line in t.lines("seen")]
-    again = [i for i, it in enumerate(seen)
-             if it.get("folder", "") not in ("", seen[0].get("folder")) and it["node"] == "n1"]
-    return [it.get("files") for it in seen[:again[0] if again else None]
-            if (it["call"], it["node"]) == (call, node)]
+    again = [
+        i
+        for i, it in enumerate(seen)
+        if it.get("folder", "") not in ("", seen[0].get("folder")) and it["node"] == "n1"
+    ]
+    return [
+        it.get("files")
+        for it in seen[: again[0] if again else None]
+        if (it["call"], it["node"]) == (call, node)
+    ]
 
 
 def events(t, kind):

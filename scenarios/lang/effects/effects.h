@@ -81,6 +81,10 @@ uint64_t lang_effects_fingerprint(const lang_run *r);
 
 /* ---- verdict.c --------------------------------------------------------------------------- */
 
+/* The lines that are idle here and in the runs that the caller knows, if they may fail. */
+scenario_idle_keys lang_suspect_lines(const scenario *s, const scenario_overrides *o,
+                                      const scenario_outcome *out);
+void lang_fail_at_first_of(const scenario_idle_keys *keys, scenario_outcome *out);
 /* Fails the outcome at the first idle line that nothing excuses. */
 void lang_judge_idle_lines(const scenario *s, const scenario_overrides *o,
                            scenario_outcome *out);

@@ -1,6 +1,5 @@
 /* verdict.c - decides whether an idle line fails its run (see ../idle_lines.h). */
 #include "scenarios/lang/effects/effects.h"
-#include "scenarios/lang/parser.h"
 
 static bool has_key(const scenario_idle_keys *keys, uint32_t key)
 {
@@ -38,18 +37,29 @@ static void fail_at(const scenario_idle_line *idle, scenario_outcome *out)
     out->ends_at_violation = false;
 }
 
-/* The lines that are idle here, and in the runs that the caller knows. */
-static scenario_idle_keys suspects(const scenario_overrides *o, const scenario_outcome *out)
+static bool is_judged(const scenario *s)
 {
-    scenario_idle_keys keys = scenario_idle_keys_of(out);
+    return lang_is_strict(s) && (!s->is_edited || s->judges_lost_writes);
+}
+
+scenario_idle_keys lang_suspect_lines(const scenario *s, const scenario_overrides *o,
+                                      const scenario_outcome *out)
+{
+    scenario_idle_keys keys =
+        is_judged(s) ? scenario_idle_keys_of(out) : (scenario_idle_keys){0};
     if (o && o->other_runs)
         scenario_idle_keys_intersect(&keys, &o->other_runs->idle);
     return keys;
 }
 
-static bool is_judged(const scenario *s)
+void lang_fail_at_first_of(const scenario_idle_keys *keys, scenario_outcome *out)
 {
-    return lang_is_strict(s) && (!s->is_edited || s->judges_lost_writes);
+    for (size_t i = 0; i < out->idle_n; i++) {
+        if (has_key(keys, out->idle[i].key)) {
+            fail_at(&out->idle[i], out);
+            return;
+        }
+    }
 }
 
 /* A failed line is then only a consequence.  Anything graver is reported as what it is. */
@@ -71,7 +81,7 @@ static const scenario_idle_line *first_to_fail(const scenario *s, const scenario
                                                const scenario_outcome *out)
 {
     const scenario_idle_keys keys =
-        s->combinations_n > 1 ? (scenario_idle_keys){0} : suspects(o, out);
+        s->combinations_n > 1 ? (scenario_idle_keys){0} : lang_suspect_lines(s, o, out);
     const scenario_idle_line *first = NULL;
     for (const scenario_idle_line *idle = out->idle; idle < out->idle + out->idle_n; idle++) {
         if (idle->idleness == SCENARIO_IDLE_IGNORED && out->result == SCENARIO_PASSED)
@@ -96,68 +106,4 @@ void lang_judge_idle_lines(const scenario *s, const scenario_overrides *o,
                                                     : NULL;
     if (idle)
         fail_at(idle, out);
-}
-
-/* ---- the other combinations -------------------------------------------------------------- */
-
-/* Takes out the lines that act in this run.  One that fails may not have come to them, and it
- * fails the scenario anyway. */
-static void try_run(const scenario *s, const scenario_overrides *o, const volatile bool *stop,
-                    scenario_idle_keys *keys)
-{
-    scenario_diagnostics mistakes = {0};
-    sim *t = scenario_cluster(s, o, &mistakes);
-    scenario_diagnostics_free(&mistakes);
-    if (!t)
-        return;
-    scenario_outcome outcome;
-    scenario_run_with(s, t, o, stop, &outcome);
-    sim_free(t);
-    const scenario_idle_keys idle = scenario_idle_keys_of(&outcome);
-    if (!outcome.not_applicable)
-        scenario_idle_keys_intersect(keys, &idle);
-    scenario_outcome_free(&outcome);
-}
-
-static void try_combination(const scenario *s, const char *name, const scenario_overrides *o,
-                            const volatile bool *stop, scenario_idle_keys *keys)
-{
-    scenario *other = lang_parse_other_combination(s, name);
-    if (!other)
-        return;
-    scenario_overrides over = {.seed = o->seed,
-                               .bugs = o->bugs,
-                               .bugs_n = o->bugs_n,
-                               .options = o->options,
-                               .options_n = o->options_n,
-                               .keep_going = true};
-    const uint64_t seeds_n = o->other_runs ? o->other_runs->seeds_n : 0;
-    if (!seeds_n)
-        try_run(other, &over, stop, keys);
-    for (uint64_t i = 0; i < seeds_n && keys->n; i++) {
-        const uint64_t seed = o->other_runs->first_seed + i;
-        over.seed = &seed;
-        try_run(other, &over, stop, keys);
-    }
-    scenario_free(other);
-}
-
-void scenario_judge_combinations(const scenario *s, const scenario_overrides *o,
-                                 const volatile bool *stop, scenario_outcome *out)
-{
-    if (!is_judged(s) || s->combinations_n <= 1 || out->result != SCENARIO_PASSED)
-        return;
-    scenario_idle_keys keys = suspects(o, out);
-    for (uint32_t i = 0; i < s->combinations_n && keys.n; i++) {
-        sim_text name = {0};
-        scenario_combination_name(s, i, NULL, &name);
-        try_combination(s, name.at, o, stop, &keys);
-        sim_text_free(&name);
-    }
-    for (size_t i = 0; i < out->idle_n; i++) {
-        if (has_key(&keys, out->idle[i].key)) {
-            fail_at(&out->idle[i], out);
-            return;
-        }
-    }
 }

@@ -234,8 +234,8 @@ static bool keeps_quantifiers(const mender *m, const draft *written, const draft
         if (draft_is(written, i, "any one some either neither no none only a an") &&
             !draft_has(mended, draft_text(written, i)))
             return false;
-    /* A `not` before the list must have stood before it already.  `n2 n3 not leader` denies it
-     * of each node, but `not n2 n3 leader` only of both together. */
+    /* A `not` before the list must have stood before it already: behind it, the writer may
+     * have meant that not all of them are so. */
     const uint32_t written_group = place_of(written, word_at(mended, group));
     for (uint32_t i = 0; i < group; i++)
         if (draft_is(mended, i, "not never") &&
