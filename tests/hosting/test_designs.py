@@ -51,6 +51,7 @@ def test_all_waivers_are_named_at_once_and_hold_in_check(t):
     t.wavetank("check", "-q", *mine).expect(1, out=waivers)
     t.wavetank("check", "-q", *mine, *" ".join(waivers).split()).expect(0)
     t.wavetank("run", *mine, t.scenario("x.scenario", WRITE)).expect(1, out=waivers)
+    t.wavetank("fuzz", *mine, "--seeds=1..2", "-j1").expect(1, out=waivers)
 
 
 @pytest.mark.slow

@@ -3,6 +3,7 @@
 #include "tools/wavetank/check/adapter_mistake.h"
 #include "tools/wavetank/cli/named_output.h"
 #include "tools/wavetank/fuzz/campaign.h"
+#include "tools/wavetank/fuzz/needed_waivers.h"
 #include "tools/wavetank/load/input_settings.h"
 #include "tools/wavetank/load/waivers.h"
 
@@ -146,6 +147,8 @@ static void tell_adapter_mistake(const campaign *c)
     }
     sim_text paragraph = {0};
     adapter_mistake_find(&all, &paragraph);
+    if (!paragraph.len)
+        needed_waivers_put(c, all.limit_s, &paragraph);
     if (paragraph.len)
         fputs(paragraph.at, c->json ? stderr : stdout);
     sim_text_free(&paragraph);
