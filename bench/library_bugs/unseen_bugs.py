@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
-"""Measures `wavetank fuzz` with one build on ten recent bugs of three libraries.
+"""Measures `wavetank fuzz`, alone and with --against, on ten recent bugs of three libraries.
 
 Each bug of unseen_bugs.toml is put back into the current release.  The search gets the runs of a
 minute, with the library's documented findings as --known, and stops at the first finding that
 passes without the bug.  So a bug that shows only with a cause of the library counts as missed.
 The bugs were chosen without regard to what the adapters can reach, so no score is required.
 
-The drills were designed with these bugs in view, so expect a lower score on unknown ones.
+The comparison with the unchanged library gets half as many runs, and a mere difference does not
+count.  Its drills were designed with these bugs in view, so expect a lower score on unknown ones.
+The search with one build is tuned on one of them, hashicorp_pre_vote_counts_as_contact.
 
 A second call continues the first.  The program is $WAVETANK, by default build-release/wavetank.
 Needs Linux, Go and Cargo.
@@ -48,6 +50,25 @@ def search(detector: Detector, name: str, engine: Sequence[str], known: Path, ru
     return result
 
 
+def compare(detector: Detector, name: str, engine: Sequence[str], known: Path, runs: int) -> Result:
+    """Stops at the first batch of seeds that the comparison fails."""
+    result, size = Result("--against", 0, detector.build), -(-runs // BATCHES)
+    for first in range(1, runs + 1, size):
+        folder = detector.empty_folder(f"unseen/{name}-against/{first}")
+        command = [str(detector.program), "fuzz", "-j1", "--engine-timeout=5", *engine]
+        command += [f"--against={detector.unchanged[-1]}", "--allow-differences"]
+        command += [f"--seeds={first}..{min(first + size - 1, runs)}"]
+        process = run([*command, f"--known={known}", f"--found={folder}"], folder)
+        if process.code not in (0, 1):
+            raise BenchmarkError(f"the comparison for {name} has failed:\n{process.errors}")
+        result.cpu_s += process.cpu_s
+        if process.code:
+            (folder / "report.txt").write_text(process.output, "utf-8")
+            result.finding = str(folder / "report.txt")
+            break
+    return result
+
+
 def main() -> bool:
     parser = argument_parser(__doc__, RUNS)
     options, bugs = parser.parse_args(), read_bugs("unseen_bugs.toml")
@@ -60,23 +81,30 @@ def main() -> bool:
         unchanged = ["--engine", str(library.build())]
         return library, Detector(options.program, unchanged, library.work, unchanged_runs=0)
 
-    def measure(bug: Bug) -> Result:
+    def measure(bug: Bug, compares: bool) -> Result:
         library, detector = prepare(bug.library)
         engine = ["--engine", str(library.build(bug.edits))]
         runs = options.search_runs or RUNS[bug.library]
-        return search(detector, bug.name, engine, ENGINES / bug.library / "found", runs)
+        known = ENGINES / bug.library / "found"
+        if compares:
+            return compare(detector, bug.name, engine, known, runs // 2)
+        return search(detector, bug.name, engine, known, runs)
 
     results = Results(options.work / f"unseen-{options.search_runs or 'usual'}-runs.json")
-    found: dict[str, list[bool]] = {}
-    for bug in map(bugs.__getitem__, options.names or bugs):
-        result = results.get(bug.name, bool(options.names), functools.partial(measure, bug))
-        build = prepare(bug.library)[1].build
-        print(f"{bug.name:42}{bug.harm:10}{result.describe(build)}", flush=True)
-        found.setdefault(bug.library, []).append(bool(result.finding))
-    for library, outcomes in found.items():
-        score = f"{sum(outcomes)} of {len(outcomes)}"
-        record(f"unseen-bugs.{library}", score)
-        print(f"{score} bugs of {library} are found")
+    for figure, compares in ("unseen-bugs", False), ("unseen-against", True):
+        found: dict[str, list[bool]] = {}
+        for bug in map(bugs.__getitem__, options.names or bugs):
+            key = f"{bug.name} --against" if compares else bug.name
+            result = results.get(
+                key, bool(options.names), functools.partial(measure, bug, compares)
+            )
+            build = prepare(bug.library)[1].build
+            print(f"{bug.name:42}{bug.harm:10}{result.describe(build)}", flush=True)
+            found.setdefault(bug.library, []).append(bool(result.finding))
+        for library, outcomes in found.items():
+            score = f"{sum(outcomes)} of {len(outcomes)}"
+            record(f"{figure}.{library}", score)
+            print(f"{score} bugs of {library} are found{' by --against' * compares}")
     return True
 
 
