@@ -78,7 +78,7 @@ MISTAKES = {
         {"save(r, m->term, «0»)": "r->vote"},
     ),
     "stale_candidate_is_refused": (
-        "cluster 2\ntimeout n1\ntimeout n1\nreorder n1 -> n2\nsettle\n",
+        "cluster 2\npreset term n2 2\ntimeout n1\nsettle\n",
         "n2 is in term 2, and grants n1 a vote that it asked for in term 1",
         {"yes = «m->term == r->term» && complete": "true"},
     ),

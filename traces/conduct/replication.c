@@ -403,7 +403,8 @@ static void on_reaction(review *r, server *s)
     judge_own_entries(r, s, after);
     if (!leads(r, s))
         return;
-    if (reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/true) && re->message->answer == TRACE_NO)
+    if (!r->only_safety && reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/true) &&
+        re->message->answer == TRACE_NO)
         note_refusal(r, s);
     const bool takes_write = re->input->kind == SIM_EVENT_REQUEST && r->write &&
                              re->input->as->request.id == r->write->as->request.id;

@@ -219,6 +219,8 @@ typedef struct review {
     uint64_t decided;   /* the same for a leader that has not shown its commit yet */
     trace_habits habits;
     bool reports_applies;
+    /* Only an event that is no routine can change which nodes a fault hinders. */
+    sim_set knows_fault, has_fault;
     bool has_other_votes; /* it declares another design of elections */
     bool changes_members; /* some server has had a membership entry */
     bool is_hosted;       /* an adapter makes its reports */

@@ -71,11 +71,13 @@ static bool is_needed(sieve *s, const trace_event *e)
     }
     if (trace_disk_op(e) == SIM_DISK_OP_SUBMITTED) /* else it stays with its end */
         return !s->is_durable[e->seq - 1];
+    /* Its latest reaction may still be judged, so that must not replace the state before it. */
+    if (e->node_id && !sim_has(s->has_input, e->node_id))
+        return true;
     const bool is_last = is_last_of_its_kind(s, e);
-    const bool is_in_latest_reaction = e->node_id && !sim_has(s->has_input, e->node_id);
     const bool is_uncommitted = e->kind == SIM_EVENT_APPEND &&
                                 e->as->append.index + e->as->append.n > s->commit[e->node_id];
-    return is_last || is_in_latest_reaction || is_uncommitted;
+    return is_last || is_uncommitted;
 }
 
 static void follow_node(sieve *s, const trace_event *e)

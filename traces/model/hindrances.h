@@ -21,5 +21,7 @@ trace_unconfirmed trace_model_unconfirmed(const trace_model *m, sim_id node);
 /* NULL if the node is able to act.  Otherwise the oldest event that still hinders it: a crash,
  * a pause, a failing application, a stopped thread, or the submission of such a write. */
 const trace_event *trace_model_hindrance(const trace_model *m, sim_id node);
+/* The same without its writes. */
+const trace_event *trace_model_hindering_fault(const trace_model *m, sim_id node);
 
 #endif

@@ -10,7 +10,7 @@ static bool compare_seed(const char *bug, uint64_t seed)
 {
     static search_run whole, thinned;
     const char *const bugs[] = {bug, NULL};
-    const search_space space = {.bugs = bugs}, narrow = {.bugs = bugs, .window = 400};
+    const search_space space = {.bugs = bugs}, narrow = {.bugs = bugs, .window = 160};
     const search_result result = search_run_seed(&space, seed, NULL, &whole);
     ck_assert_msg(search_run_seed(&narrow, seed, NULL, &thinned) == result,
                   "%s, seed %" PRIu64 ": the window matters", bug, seed);

@@ -215,8 +215,9 @@ static bool was_assertion(const char *recorded, const char *cause)
 /* Up to 0.15.0, this was a failure of the engine. */
 static bool was_refused_request(const char *recorded, const char *cause)
 {
-    return strstr(recorded, " with prev which puts the entry at but that entry is") &&
-           strstr(cause, check_rules[RULE_request_shows_the_log].cause);
+    return sim_starts_with(cause, "Log Matching") &&
+           strstr(cause, check_rules[RULE_request_shows_the_log].cause) &&
+           strstr(recorded, " with prev which puts the entry at but that entry is");
 }
 
 bool cause_record_has(const cause_record *record, const char *cause)

@@ -500,14 +500,14 @@ static bool fits_as_well(const known_cause *known, const known_cause *other)
     return known->grade >= other->grade;
 }
 
+/* step_rule: of search_step_rule_of() for the failure. */
 static bool has_cause_of(const known_list *list, const known_cause *known,
-                         const search_verdict *failure)
+                         const search_verdict *failure, uint64_t step_rule)
 {
     if ((known->needs_fault && !follows_fault(failure)) ||
         (known->needs_error && !failure->had_storage_error))
         return false;
-    if (cause_record_is_split(&known->record, failure) ||
-        (known->named_rules && known->named_rules & search_step_rule_of(failure->cause)))
+    if (cause_record_is_split(&known->record, failure) || known->named_rules & step_rule)
         return true;
     if (!search_functions_agree(&known->record.site, &failure->site))
         return false;
@@ -525,9 +525,11 @@ static const known_cause *compare_with_files(const known_list *list,
     const known_cause *found = NULL;
     search_grade gravest_milder = GRADE_NONE; /* of the entries that are too mild */
     uint64_t new_rules = failure->guilty.rules;
+    const uint64_t step_rule = search_step_rule_of(failure->cause);
     for (size_t i = 0; i < list->causes_n; i++) {
         const known_cause *known = &list->causes[i];
-        if ((kind != MIXED_KINDS && known->kind != kind) || !has_cause_of(list, known, failure))
+        if ((kind != MIXED_KINDS && known->kind != kind) ||
+            !has_cause_of(list, known, failure, step_rule))
             continue;
         if (known->grade && known->grade < failure->grade) {
             if (known->grade > gravest_milder)
