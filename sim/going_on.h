@@ -28,15 +28,7 @@ uint32_t sim_violation_passed_line(const sim *t);
 uint64_t sim_broken_waivers(const sim *t);
 /* Adds the waivers of steps that only the trace shows (checker/step_rules.h). */
 void sim_add_broken_waivers(sim *t, uint64_t waivers);
-/* What has happened in the run.  A request counts if it has succeeded. */
-enum {
-    SIM_EXERCISED_WRITE = 1 << 0,
-    SIM_EXERCISED_READ = 1 << 1,
-    SIM_EXERCISED_CHANGE = 1 << 2,
-    SIM_EXERCISED_TRANSFER = 1 << 3,
-    SIM_EXERCISED_COMPACTION = 1 << 4,
-    SIM_EXERCISED_PREEMPTION = 1 << 5,
-};
+/* The bits of exercised.h. */
 uint32_t sim_exercised(const sim *t);
 /* A step has broken such a rule, but a fault outside Raft's model can have caused that. */
 void sim_note_excused_step(sim *t);

@@ -334,7 +334,7 @@ static bool may_commit_retries(const sim *t, sim_id leader)
 {
     const sim_view *view = sim_view_of(t, leader);
     sim_entry committed;
-    return sim_engine_of(t)->can & SIM_CAN_ANSWERS && !sim_library_has_confirmed(t) &&
+    return sim_engine_of(t)->can & SIM_CAN_ANSWERS && !run_caveats_of(t).has_confirmed &&
            sim_entry_of(t, leader, view->commit, &committed) && committed.term == view->term &&
            committed.kind != SIM_ENTRY_NOOP;
 }

@@ -108,8 +108,7 @@ search_verdict search_verdict_of_course(run_course course, const char *title)
     return v;
 }
 
-/* RULE_COUNT if the cause is not that of a violation. */
-static check_rule rule_of(const char *cause)
+const char *search_evidence_of(const char *cause)
 {
     const char *words = strstr(cause, ": ");
     check_rule found = RULE_COUNT;
@@ -120,18 +119,6 @@ static check_rule rule_of(const char *cause)
             (found == RULE_COUNT || strlen(own) > strlen(check_rules[found].cause)))
             found = rule;
     }
-    return found;
-}
-
-uint64_t search_step_rule_of(const char *cause)
-{
-    const check_rule rule = rule_of(cause);
-    return check_rule_is_about_a_step(rule) ? search_rule_bit(check_rules[rule].id) : 0;
-}
-
-const char *search_evidence_of(const char *cause)
-{
-    const check_rule found = rule_of(cause);
     if (found == RULE_COUNT || check_rules[found].class_id == CHECK_OWN)
         return NULL;
     return check_is_risk(found) ? "rule" : "fact";

@@ -5,7 +5,6 @@
  * user that it is harmless, and each condition also hides true findings. */
 #include "scenarios/search/moves.h"
 #include "scenarios/search/own_timers.h"
-#include "sim/engine_modes.h"
 #include "sim/outstanding.h"
 
 #include <assert.h>
@@ -425,12 +424,6 @@ static bool connections_recover_in_time(const sim *t, search_verb verb)
     const bool is_patient =
         verb == MOVE_PROBE_WRITE || verb == MOVE_PROBE_CATCH_UP || verb == MOVE_PROBE_FOLLOW;
     return sim_connections_recover_at(t) <= sim_now(t) + (is_patient ? 10 * SEARCH_SECOND : 0);
-}
-
-bool search_has_own_timers(const sim *t)
-{
-    const char *modes = sim_options_of(t)->modes;
-    return *modes && sim_modes_include(modes, SEARCH_OWN_TIMERS_MODE);
 }
 
 static bool probe_is_fair(const sim *t, const search_move *probe)

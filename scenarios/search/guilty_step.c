@@ -4,6 +4,7 @@
  * once, for its result, and the scenario is run again with a recorder. */
 #include "scenarios/run/run.h"
 #include "scenarios/search/outline.h"
+#include "sim/checker/rules.h"
 #include "traces/causes/dependencies.h"
 #include "traces/conduct/figure_2.h"
 
@@ -27,6 +28,15 @@ uint64_t search_rule_bit(const char *name)
             return restates_cause(rule) ? 0 : bit;
         bit <<= !restates_cause(rule);
     }
+    return 0;
+}
+
+uint64_t search_step_rule_of(const char *cause)
+{
+    const char *words = strstr(cause, ": ");
+    for (check_rule rule = RULE_COUNT - 1; words && check_rule_is_about_a_step(rule); rule--)
+        if (strcmp(words + strlen(": "), check_rules[rule].cause) == 0)
+            return search_rule_bit(check_rules[rule].id);
     return 0;
 }
 

@@ -61,5 +61,7 @@ static inline sim_us search_hop_time(const sim *t, const sim_options *o)
     return sim_slowest_latency(t) + sim_syncs_in_a_row(t) * o->disk_latency.high +
            o->persisted_latency.high;
 }
+/* Whether the cluster runs in the mode of own_timers.h, which has other fair probes. */
+bool search_has_own_timers(const sim *t);
 
 #endif

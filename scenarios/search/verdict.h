@@ -198,6 +198,8 @@ bool search_cause_is_wide(const char *cause);
 
 /* The bit of the rule with this name in a set of rules; 0 if there is no such rule. */
 uint64_t search_rule_bit(const char *name);
+/* The bit of the rule, if the cause is an unsafe step (sim/checker/step_rules.h); else 0. */
+uint64_t search_step_rule_of(const char *cause);
 /* The set of all rules that are not in Figure 2. */
 uint64_t search_thesis_rules(void);
 /* The name of the first rule of a set, which must not be empty. */
@@ -219,8 +221,6 @@ void search_begin_verdict(search_verdict *v, search_result result, const char *n
                           const char *detail);
 /* "rule" or "fact" for the cause of a violation (sim/checker/rules.h); else NULL. */
 const char *search_evidence_of(const char *cause);
-/* The bit of the rule, if the cause is an unsafe step (sim/checker/step_rules.h); else 0. */
-uint64_t search_step_rule_of(const char *cause);
 #define SEARCH_NOT_REPEATABLE "not repeatable" /* a title; with one build, the cause too */
 /* The finding about an engine whose run does not repeat.  Its title is also its cause. */
 search_verdict search_verdict_of_course(run_course course, const char *title);

@@ -2,7 +2,7 @@
  *
  * A snapshot's bytes: how long the application's state is, that state, then the sessions. */
 #include "sim/checker/library.h"
-#include "sim/going_on.h"
+#include "sim/exercised.h"
 #include "sim/node/node.h"
 
 #include <assert.h>

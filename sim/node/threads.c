@@ -8,7 +8,7 @@
  * that a stop becomes an event, a place that was never reached gets a warning, and the shrinker
  * learns at which real place a pick has stopped.  The events alone would not do for the last
  * of these, because a violation can end the run within the call in which a thread stops. */
-#include "sim/going_on.h"
+#include "sim/exercised.h"
 #include "sim/node/node.h"
 
 #include <assert.h>

@@ -25,6 +25,7 @@ READERS = {
     "scenarios/lang/": "the language",
     "traces/model/typed_": "the fallback for what a trace has only as text",
     "scenarios/search/crash_cause.c": "reads the stack traces that engines print",
+    "scenarios/search/move_text.c": "turns the waits that it has just written into `advance`",
     "tools/wavetank/fuzz/findings.c": "removes the numbers of events from a finding's message",
 }
 
@@ -85,7 +86,7 @@ def test_planted_readers_are_found():
     planted = [
         function('strncmp(e->as->text.text, "crash", 5)'),
         function('strstr(e->as->violation.other, "durable")'),
-        function('0;\n    const char *line = e->as->text.text;\n    return strchr(line, 32)'),
+        function("0;\n    const char *line = e->as->text.text;\n    return strchr(line, 32)"),
         function('strstr(e->as->role.why, "removed")'),
         function('strncmp(e->as->request.command, "add ", 4)'),
         function('lang_has_word("torn", line)'),

@@ -6,8 +6,8 @@
 #include "tools/wavetank/load/not_judged.h"
 #include "scenarios/search/own_timers.h"
 #include "sim/disk_kind.h"
+#include "sim/exercised.h"
 #include "sim/folders.h"
-#include "sim/going_on.h"
 
 #include <assert.h>
 #include <jansson.h>
