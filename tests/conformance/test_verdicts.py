@@ -46,7 +46,7 @@ def test_a_difference_is_named_after_the_part_that_fails(t):
         'propose n1 "add 1" as commit_it\nexpect commit_it ok': "a request is not answered yet",
         'propose n2 "add 1" as w\nexpect w ok': "a request gets another answer",
         "deliver n1 -> n2": "other messages are sent",
-        "restart n1": "a node takes other internal steps",
+        "resume n1": "a node takes other internal steps",
     }.items():
         found = causes(t, f"{ELECTED}{line}\n")
         check(found == [("differs", title)], (line, found))

@@ -33,10 +33,13 @@ static lang_progress review_request(lang_run *r, lang_watch *w)
     if (q->status == SIM_STATUS_PENDING)
         return w->mark || w->step->args->role == SCENARIO_ROLE_ADMIN ? LANG_UNDER_WAY
                                                                      : LANG_ACTED;
-    /* A stopped thread may still carry it out. */
-    if (q->status == SIM_STATUS_TIMEOUT || (q->node && sim_is_preempted(r->t, q->node)))
+    /* A follower that forwards a transfer may not learn how it ends. */
+    const bool is_transfer = verb_of(w->step) == SIM_VERB_TRANSFER;
+    const bool is_unknown = q->status == SIM_STATUS_TIMEOUT ||
+                            (is_transfer && q->answer && strcmp(q->answer, "timeout") == 0);
+    if (is_unknown || (q->node && sim_is_preempted(r->t, q->node))) /* it may still go on */
         return LANG_ACTED;
-    const bool is_change = verb_of(w->step) != SIM_VERB_TRANSFER && !is_sent_elsewhere(q);
+    const bool is_change = !is_transfer && !is_sent_elsewhere(q);
     return is_fresh || is_change ? LANG_OVER : LANG_ACTED;
 }
 

@@ -200,9 +200,9 @@ START_TEST(an_unmet_scenario_is_described_by_its_first_failure)
     ck_assert_str_eq(v.subject, "term");
     ck_assert_uint_eq(v.line, 3);
     ck_assert(v.must_write && v.must_catch_up && !v.pending && !v.endless);
-    v = judge("cluster 3\ncrash n2 n3\nrestart n1\n");
+    v = judge("cluster 3\ncrash n2 n3\nresume n1\n");
     ck_assert_str_eq(v.title, "failed command");
-    ck_assert_str_eq(v.subject, "restart");
+    ck_assert_str_eq(v.subject, "resume");
     ck_assert(!v.must_write && !v.must_catch_up);
 }
 END_TEST
