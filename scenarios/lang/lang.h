@@ -365,7 +365,8 @@ struct scenario {
      * cannot repair a line, so none is refused or fails for want of an effect. */
     bool is_stored;
     /* No change is sent again and no write waits, so a finding takes the course that it was
-     * found with.  `ok` and `refused` then go by the status alone. */
+     * found with.  `ok` and `refused` then go by the status alone, and waits end as early as
+     * those of a search. */
     bool runs_as_written;
     bool asks_latencies; /* of named requests */
     sim_config config;

@@ -32,6 +32,7 @@ BELOW = {
     "sim/sim.": DATA + ["sim/note."],
     "sim/accepted_loss.": DATA + ["sim/sim."],
     "sim/going_on.": DATA + ["sim/sim."],
+    "sim/effects.": DATA + ["sim/sim."],
     "sim/outstanding.": DATA + ["sim/sim."],
     "sim/load.": DATA + ["sim/sim."],
     "sim/service.": DATA + ["sim/sim."],
@@ -45,7 +46,7 @@ BELOW = {
     "sim/node/sessions.": CLUSTER + ["sim/node", "raft"], # the table of sessions is the core's
     "sim/client": CLUSTER + ["sim/node", "sim/load.", "sim/measures.", "sim/service."],
     "sim/control": CLUSTER + ["sim/node", "sim/client", "sim/measures.", "sim/outstanding.",
-                              "sim/going_on."],
+                              "sim/going_on.", "sim/effects."],
     "features": ["sim/base"],
     "scenarios": ["sim", "sim/base"],
     "traces": ["sim", "sim/base"],

@@ -125,7 +125,7 @@ def test_the_schema_has_every_kind_of_event_and_no_other():
 def test_the_story_a_race_and_a_recovery_have_every_kind_of_event(t, validator, story):
     run_race(t).expect(0)
     race = t.read("out/json/race.trace.jsonl")
-    t.write("loss.scenario", 'cluster 1\nelect n1\npropose n1 "add 1"\nsettle\ncrash n1\n'
+    t.write("loss.scenario", 'cluster 1\ntolerant\nelect n1\npropose n1 "add 1"\nsettle\ncrash n1\n'
             'restart n1 wiped accepting loss\nload bob "add 1" every 1s at n1\nadvance 1ms\n')
     t.wavetank("run", "loss.scenario").expect(0)
     loss = t.read("out/json/loss.trace.jsonl")

@@ -33,10 +33,11 @@ static lang_progress review_request(lang_run *r, lang_watch *w)
     if (q->status == SIM_STATUS_PENDING)
         return w->mark || w->step->args->role == SCENARIO_ROLE_ADMIN ? LANG_UNDER_WAY
                                                                      : LANG_ACTED;
-    /* A follower that forwards a transfer may not learn how it ends. */
+    /* A follower that forwards a request may not learn how it ends. */
     const bool is_transfer = verb_of(w->step) == SIM_VERB_TRANSFER;
-    const bool is_unknown = q->status == SIM_STATUS_TIMEOUT ||
-                            (is_transfer && q->answer && strcmp(q->answer, "timeout") == 0);
+    const bool says_timeout = q->answer && strcmp(q->answer, "timeout") == 0;
+    const bool is_unknown =
+        q->status == SIM_STATUS_TIMEOUT || (says_timeout && (is_transfer || is_fresh));
     if (is_unknown || (q->node && sim_is_preempted(r->t, q->node))) /* it may still go on */
         return LANG_ACTED;
     const bool is_change = !is_transfer && !is_sent_elsewhere(q);
