@@ -113,6 +113,10 @@ def test_tolerant_skips_the_restart_of_a_running_node(t: Case) -> None:
     run(t, f"tolerant; {LED}; restart n1; expect n1 leader").expect(0)
 
 
+def test_shrink_names_the_line(t: Case) -> None:
+    t.wavetank("shrink", write(t, REFUSED)).expect(2, err="only a line without effect: line 3")
+
+
 def test_the_trace_of_such_a_failure_replays_and_has_branches(t: Case) -> None:
     run(t, REFUSED).expect(1)
     t.wavetank("replay", TRACE).expect(0, out=["the same again", "failed"])

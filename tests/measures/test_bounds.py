@@ -174,7 +174,7 @@ def test_a_load_that_is_replaced_before_its_first_request_fails(t):
 
 @pytest.mark.slow
 def test_a_search_can_start_from_a_scenario_with_a_bound(t):
-    script = f'cluster 3; prepare "p"; elect n1; section "s"; {LOAD}; crash n1'
+    script = f'cluster 3; prepare "p"; elect n1; section "s"; {LOAD}; advance 1ms; crash n1'
     run(t, f"{script}; await elections at least 1 within 2s").expect(0)
     t.wavetank("fuzz", "--seeds=1..2", "x.scenario").expect(0, out="2 judged")
 

@@ -94,7 +94,7 @@ def test_the_circumstances_are_named(t):
 
 @pytest.mark.parametrize(("latency", "is_named"), [("80ms", True), ("0ms", False)])
 def test_syncs_that_a_commit_has_ended_early_are_named(t, latency, is_named):
-    script = f'cluster 3; option disk_latency {latency}; elect n1; '
+    script = f"cluster 3; option disk_latency {latency}; elect n1; "
     script += 'load "add 1" every 50ms; advance 3s'
     result = measure(t, script, "--engine", built("tests/engines/own_files/own_files.so"))
     result.expect(0)
@@ -110,7 +110,8 @@ def test_engines_stand_side_by_side_and_builds_may_share_a_name(t):
     measure(t, FAILOVER, "--seeds", "1..2", *engines).expect(0, out="3 passed")
     assert [row["engine"] for row in rows(t, "elections")][::2] == ["./a.so", "native", "./b.so"]
     measure(t, f"engine native; {FAILOVER}", *engines).expect(
-        2, out="1 passed", err="no scenario would run on --engine ./a.so")
+        2, out="1 passed", err="no scenario would run on --engine ./a.so"
+    )
 
 
 @pytest.mark.slow
@@ -132,8 +133,11 @@ def test_combinations_need_not_be_neighbors(t):
 @pytest.mark.slow
 def test_the_name_of_an_engine_is_one_part_of_a_file_name(t):
     source = Path(ROOT, "tests/engines/design_engine.py")
-    t.write("e.py", f"import sys\n__file__ = '{source}'\nsys.path[0] = '{source.parent}'\n"
-            + source.read_text().replace('"name": "designs"', '"name": "a/../../b"'))
+    t.write(
+        "e.py",
+        f"import sys\n__file__ = '{source}'\nsys.path[0] = '{source.parent}'\n"
+        + source.read_text().replace('"name": "designs"', '"name": "a/../../b"'),
+    )
     engines = "--engine", "native", "--engine", f"{sys.executable} e.py"
     measure(t, "cluster 1; advance 1ms", *engines).expect(0)
     traces = Path(t.folder).rglob("*.trace.jsonl")
@@ -146,8 +150,9 @@ def test_an_interrupt_keeps_finished_tables_and_failed_seeds(t):
     t.write("y.scenario", "cluster 9\nadvance 1min\nexpect no leader\n")
     command = [PROGRAM, "run", "-j1", "--measure", "--seeds=1..5000", "--junit=x.xml", "."]
     screen, terminal = pty.openpty()  # only a terminal shows the progress at once
-    with subprocess.Popen(command, cwd=t.folder, env=t.environment(TERM="xterm"), stdout=terminal,
-                          stderr=terminal) as process:
+    with subprocess.Popen(
+        command, cwd=t.folder, env=t.environment(TERM="xterm"), stdout=terminal, stderr=terminal
+    ) as process:
         os.close(terminal)
         shown = b""
         while not re.search(rb"y: [1-9]\d* of the seeds", shown):
@@ -167,7 +172,7 @@ def test_an_interrupt_keeps_finished_tables_and_failed_seeds(t):
 def test_asynchronous_writes_on_a_stalled_disk_are_named(t):
     if not Path(engine := f"{ROOT}/build/engines/etcd.so").exists():
         pytest.skip("tools/engines has not built etcd.so")
-    script = "cluster 3; elect n1; hold disk n1; advance 10ms"
+    script = 'cluster 3; elect n1; hold disk n1; propose n1 "add 1"; advance 10ms'
     measure(t, script, "--engine", engine).expect(0, out=["asynchronous", '"advance"'])
     measure(t, script, "--engine", engine, "--option=modes=advance").expect(0, not_out="asynch")
     measure(t, FAILOVER, "--engine", engine).expect(0, not_out="asynch")

@@ -24,17 +24,37 @@ def changes(events, *names):
 
 
 def test_an_election_and_a_commit_name_their_quorum(t):
-    events = events_of(t, "cluster 5", "learner n6", "isolate n2", "elect n1", "hold disk n1",
-                       'propose n1 "add 1"', "deliver n1 -> n6", "deliver n6 -> n1", "settle")
+    events = events_of(
+        t,
+        "cluster 5",
+        "learner n6",
+        "isolate n2",
+        "elect n1",
+        "hold disk n1",
+        'propose n1 "add 1"',
+        "deliver n1 -> n6",
+        "deliver n6 -> n1",
+        "settle",
+    )
     got = [supporters(events, e) for e in events if "causes" in e]
     peers = [("deliver", "n3"), ("deliver", "n4")]
-    check(got == [[("vote", "n1"), *peers], [("disk", "n1"), *peers],
-                  [*peers, ("deliver", "n5")]], got)
+    check(
+        got == [[("vote", "n1"), *peers], [("disk", "n1"), *peers], [*peers, ("deliver", "n5")]],
+        got,
+    )
 
 
 OLDER_ENTRY = [
-    "cluster 3", "bug commit_old_term", "option batch_max 1", "option pipeline_max 1", "elect n1",
-    "isolate n3", "hold AppendEntries", 'propose n1 "add 1"', "settle", "drop all",
+    "cluster 3",
+    "bug commit_old_term",
+    "option batch_max 1",
+    "option pipeline_max 1",
+    "elect n1",
+    "isolate n3",
+    "hold AppendEntries",
+    'propose n1 "add 1"',
+    "settle",
+    "drop all",
 ]
 
 
@@ -51,9 +71,15 @@ def test_a_leaders_copy_of_an_earlier_term_supports_its_commit(t, restarts):
 
 def test_a_followers_commit_has_no_supporters_even_in_term_0(t):
     needs_bugs(t)
-    events = events_of(t, "cluster 3", "bug term_not_durable",
-                       'option waive "tells_unsaved_term restart_lowers_vote"',
-                       "timeout n1", "settle", "advance 60ms")
+    events = events_of(
+        t,
+        "cluster 3",
+        "bug term_not_durable",
+        'option waive "tells_unsaved_term restart_lowers_vote"',
+        "timeout n1",
+        "settle",
+        "advance 60ms",
+    )
     commits = {e["node"]: "causes" in e for e in events if e["kind"] == "commit"}
     assert commits == {"n1": True, "n2": False, "n3": False}
 
@@ -81,8 +107,10 @@ def test_a_refusal_has_its_reason(t):
         (["preset term n2 5", "timeout n1"], "it is in a later term"),
         (["option pre_vote on", "preset elected n1", "campaign n3"], "it still hears a leader"),
         (['preset log n1 n2 "1@1"', "timeout n1"], "its log lacks the previous entry"),
-        (['preset log n1 n2 "1@2"', 'preset log n3 "1@1"', "timeout n1"],
-         "its previous entry has another term"),
+        (
+            ['preset log n1 n2 "1@2"', 'preset log n3 "1@1"', "timeout n1"],
+            "its previous entry has another term",
+        ),
     ]:
         sends = [e for e in events_of(t, "cluster 3", *story, "settle") if e["kind"] == "send"]
         check(reason in [e.get("why") for e in sends], (reason, sends))
@@ -90,17 +118,49 @@ def test_a_refusal_has_its_reason(t):
 
 
 def test_a_command_without_an_event_of_its_own_names_its_effect(t):
-    events = events_of(t, "cluster 3", "elect n1", "hold leader -> others", "release n1 -> n2",
-                       "hold n2 <-> n3", "hold disk n2", "fail app followers", "mend app n3")
-    got = [(e["op"], e.get("links") or e["nodes"])
-           for e in events if e["kind"] == "command" and "op" in e]
-    check(got == [("hold", "n1 -> n2 n3"), ("release", "n1 -> n2"), ("hold", "n2 <-> n3"),
-                  ("fail_app", "n2 n3"), ("mend_app", "n3")], got)
+    events = events_of(
+        t,
+        "cluster 3",
+        "tolerant",
+        "elect n1",
+        "hold leader -> others",
+        "release n1 -> n2",
+        "hold n2 <-> n3",
+        "hold disk n2",
+        "fail app followers",
+        "mend app n3",
+    )
+    got = [
+        (e["op"], e.get("links") or e["nodes"])
+        for e in events
+        if e["kind"] == "command" and "op" in e
+    ]
+    check(
+        got
+        == [
+            ("hold", "n1 -> n2 n3"),
+            ("release", "n1 -> n2"),
+            ("hold", "n2 <-> n3"),
+            ("fail_app", "n2 n3"),
+            ("mend_app", "n3"),
+        ],
+        got,
+    )
 
 
 def test_a_leader_shows_what_it_waits_for(t):
-    events = events_of(t, "cluster 3", "spare n4", "preset elected n1", "add n4", "settle",
-                       "transfer n1", "settle", "transfer n2 -> n3", "crash n2")
+    events = events_of(
+        t,
+        "cluster 3",
+        "spare n4",
+        "preset elected n1",
+        "add n4",
+        "settle",
+        "transfer n1",
+        "settle",
+        "transfer n2 -> n3",
+        "crash n2",
+    )
     got = changes(events, "catching_up", "round", "rounds")
     check(got == [("n4", 1, 10), ("", 0, 0)], got)
     got = changes(events, "transferring")

@@ -110,7 +110,8 @@ def test_the_debugger_stops_where_a_truncation_lowers_durable(t):
 
 
 def test_damage_limits_what_is_durable_on_a_crashed_server(t):
-    script = 'cluster 2; elect n1; propose n1 "add 1"; settle; corrupt disk n2 entry 2; crash n2'
+    script = 'cluster 2; tolerant; elect n1; propose n1 "add 1"; settle; corrupt disk n2 entry 2; '
+    script += "crash n2"
     t.wavetank("run", write(t, f"{script}; expect n2 durable 1")).expect(0)
     assert re.search(r"n2 .* 1 +crashed", debug(t, script).split("Queue")[-2])
 

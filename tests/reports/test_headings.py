@@ -1,6 +1,5 @@
 """The heading of an explanation says whether something waits, has failed, or only differs."""
 
-
 import pytest
 from python_engines import python_engine
 from report_parts import explanation
@@ -12,9 +11,9 @@ IN_SNAPSHOT = "Why it differs: n1 has applied a snapshot up to 2, and then no co
 NOT_LEADER = "Request 'p' to n2 returned 'not_leader'. n1 was the leader then, in term 1."
 
 
-@pytest.mark.parametrize("line", ["expect p ok", "expect n1 commit 2", 'await n1 last 2 within 1s'])
+@pytest.mark.parametrize("line", ["expect p ok", "expect n1 commit 2", "await n1 last 2 within 1s"])
 def test_a_refused_request_does_not_wait(t, line):
-    assert explanation(t, REFUSED + line) == f"Why it failed: {NOT_LEADER}"
+    assert explanation(t, f"tolerant; {REFUSED}{line}") == f"Why it failed: {NOT_LEADER}"
 
 
 def test_a_client_that_opens_its_session_still_waits(t):
@@ -25,7 +24,7 @@ def test_a_client_that_opens_its_session_still_waits(t):
 @pytest.mark.parametrize("line", ['expect n1 state "6"', 'await n1 state "6" within 1s'])
 @pytest.mark.parametrize("refused", ["transfer n2 -> n3", 'read n2 "get" lease'])
 def test_only_a_write_can_change_a_state(t, refused, line):
-    found = explanation(t, f'elect n1; {refused}; propose n1 "add 5"; converge; {line}')
+    found = explanation(t, f'tolerant; elect n1; {refused}; propose n1 "add 5"; converge; {line}')
     assert found.startswith('Why it differs: n1 has applied 1 command: "add 5"')
 
 

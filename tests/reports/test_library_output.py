@@ -63,7 +63,7 @@ def prints(node, *pieces, **answer):
 
 
 def test_each_call_has_its_event(t):
-    run(t, 'timeout n1; propose n2 "add 1"; crash n2; restart n2').expect(0)
+    run(t, 'tolerant; timeout n1; propose n2 "add 1"; crash n2; restart n2').expect(0)
     found = [(kind, re.sub(r" in \d+", "", text)) for kind, text in outputs(t)]
     boots = "".join(f"n{i} at start: start of n{i}\n" for i in (1, 2, 3))
     check(
@@ -142,7 +142,7 @@ def test_it_is_plain_text(t):
 
 def test_an_event_keeps_the_beginning_and_the_end(t):
     pieces = ["first\n", 1], ["\xc3\xa9", 100_000], ["\nlast\n", 1]
-    play(t, ["cluster 1", prints("n1", *pieces)]).expect(0)
+    play(t, ["cluster 1", "tolerant", prints("n1", *pieces)]).expect(0)
     ((_, text),) = outputs(t)
     mark = re.search(r"\n\((\d+) bytes left out\)\n", text)
     check(text.startswith("first\né") and text.endswith("é\nlast\n") and mark, text[:99])

@@ -10,7 +10,7 @@ STALE_READ = 'read n1 "get" stale as r; expect r ok "7"'
 LEARNER = "cluster 3; learner n4; preset elected n2"
 PROMOTION = 'load "add 1" every 5ms; advance 500ms; {}; promote n4 as p; await p ok within 500ms'
 LOST_WRITE = (
-    'cluster 3; elect n1; advance 100ms; disk n1 slow 30ms; cut n1 -> n2 n3; propose n1 "add 7"; '
+    'cluster 3; elect n1; advance 100ms; disk n1 slow 3ms; cut n1 -> n2 n3; propose n1 "add 7"; '
     'advance 10ms; crash n1; heal; restart n1; advance 1s; expect all state "7"'
 )
 AFTER_VIOLATION = (
@@ -115,7 +115,8 @@ def test_the_election_timeout_is_named_whichever_node_has_its_own(t, slow):
 def test_no_fault_is_blamed_for_a_violation_that_does_not_come(t, middle, wanted, ending):
     needs_bugs(t)
     ending = ending.format('violation "Log Matching"')
-    out = report(t, f'cluster 3; {middle}; isolate n1; propose n3 "add 2"; settle; {ending}')
+    refused = 'propose n3 "add 2" as w; expect w refused'
+    out = report(t, f"cluster 3; {middle}; isolate n1; {refused}; settle; {ending}")
     assert f"Why it differs\n  No invariant was broken, {wanted}" in out
     assert "`isolate n1`" not in out and "(cut" not in out
 

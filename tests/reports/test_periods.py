@@ -45,7 +45,7 @@ LATE_HEARTBEAT = (
 REASONS = {
     "a fault after the answer": (FAULT_AFTER_ANSWER, ["returned 'already_member'"], ["partition"]),
     "the same for a wait for members": (
-        "cluster 3; spare n4; elect n1; converge; remove n4; crash n3; "
+        "cluster 3; tolerant; spare n4; elect n1; converge; remove n4; crash n3; "
         "await n1 config n1 n2 within 100ms",
         ["returned 'unknown_node'"],
         ["crash n3", "is down"],
@@ -77,7 +77,8 @@ REASONS = {
         [],
     ),
     "a user's words keep their tense": (
-        'cluster 3; app kv; crash n2 n3; propose n1 "put it is"; advance 5ms; expect n1 last 1',
+        'cluster 3; tolerant; app kv; crash n2 n3; propose n1 "put it is"; advance 5ms; '
+        "expect n1 last 1",
         ["'put it is'"],
         [],
     ),

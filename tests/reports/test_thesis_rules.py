@@ -33,7 +33,7 @@ PLANTED = {
     "snapshot_drops_tail": (116, "snapshot_keeps_tail", "n3 discards"),
     "snapshot_newest_config": (154, "snapshot_has_its_members", "n1 takes a snapshot"),
     "snapshot_of_commit": (121, "snapshot_names_its_state", "n2 labels"),
-    "snapshot_of_commit_stands_still": (34, "snapshot_names_its_state", "n1 labels"),
+    "snapshot_of_commit_stands_still": (35, "snapshot_names_its_state", "n1 labels"),
     "snapshot_old_config": (133, "newest_members_are_used", "n3 has a configuration"),
     "snapshot_rolls_back": (152, "snapshot_keeps_tail", "n3 discards"),
     "two_changes": (114, "one_change_at_a_time", "n1 begins a change"),

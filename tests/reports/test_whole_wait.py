@@ -177,10 +177,10 @@ def test_a_lost_message_of_a_forwarded_read_is_named(t):
 
 
 def test_an_earlier_request_is_named_with_its_reason(t):
-    script = "cluster 2; spare n2; preset elected n1; isolate n2; add n2; advance 9s; heal; "
-    text = why(t, script + "await n2 leader within 1s")
-    check("request 'add n2' to n1 (line 5) failed with" in text, text)
-    check(text.endswith("n1 could not reach n2 (cut, line 4)."), text)
+    script = "cluster 2; tolerant; spare n2; preset elected n1; isolate n2; add n2; advance 9s; "
+    text = why(t, script + "heal; await n2 leader within 1s")
+    check("request 'add n2' to n1 (line 6) failed with" in text, text)
+    check(text.endswith("n1 could not reach n2 (cut, line 5)."), text)
 
 
 def test_an_option_is_cited_from_the_header(t):

@@ -1,6 +1,5 @@
 """Failing scenarios, and the facts that decide each."""
 
-
 WRITE = 'propose n1 "add 1"'
 RESTART = "crash n3; restart n3; await n3 follows n1 within 2ms"
 OLD_FAULTS = {
@@ -142,7 +141,11 @@ REASONS = {
             ["n1 sent no TimeoutNow to n3", "was lost (cut, line 3)"],
             [],
         )
-        for line in ("settle", 'propose n1 "add 2" as w', 'load "add 2" every 50ms')
+        for line in (
+            "settle",
+            'propose n1 "add 2" as w; expect w refused',
+            'load "add 2" every 50ms',
+        )
     },
     "a cut destroys a held TimeoutNow": (
         "cluster 3; preset elected n1; hold TimeoutNow; transfer n1 -> n2; advance 400ms; "
@@ -240,7 +243,7 @@ REASONS = {
         ["cut"],
     ),
     "the leader's entries are nothing to a refused request": (
-        f'cluster 3; elect n1; isolate n1; {WRITE}; crash n2; restart n2; advance 5ms; '
+        f"cluster 3; elect n1; isolate n1; {WRITE}; crash n2; restart n2; advance 5ms; "
         'propose n2 "add 2" as w; await w ok within 5ms',
         ["returned 'no_leader_yet'"],
         ["durable"],

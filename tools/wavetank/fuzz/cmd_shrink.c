@@ -129,6 +129,12 @@ static int shrink(campaign *c, const char *path)
     int code = judge_original(c, path, &text, &verdict);
     if (code == CMD_OK && verdict.result == VERDICT_NOT_APPLICABLE)
         code = cmd_mistake(NULL, "shrink: %s is not applicable: %s", path, verdict.message);
+    if (code == CMD_OK && verdict.result == VERDICT_PASSED &&
+        sim_starts_with(verdict.message, "line "))
+        code =
+            cmd_mistake("`wavetank run` says how to repair that line",
+                        "shrink: %s has no failure to shrink, only a line without effect: %s",
+                        path, verdict.message);
     if (code == CMD_OK && verdict.result == VERDICT_PASSED)
         code = cmd_mistake(hint_for_passing(path),
                            "shrink: %s passes, so there is no failure to shrink%s%s", path,
