@@ -1,5 +1,6 @@
 """Correct designs pass, and an adapter learns what it has to declare or to waive."""
 
+import shutil
 import sys
 from pathlib import Path
 
@@ -8,8 +9,9 @@ from harness import PROGRAM, ROOT
 
 sys.path.append(str(ROOT))
 from tests.engines import designs
-from tests.engines.designs import DESIGNS, Variant, python
+from tests.engines.designs import BUGS, DESIGNS, Variant, before, go, python
 
+needs_go = pytest.mark.skipif(not shutil.which("go"), reason="Go is not installed")
 WRITE = 'cluster 3\nelect n1\npropose n1 "add 1"\nsettle\n'
 REPLICATION = {
     "append_cache": (
@@ -83,3 +85,23 @@ def test_a_default_check_says_how_to_turn_it_off(t):
     x = t.scenario("x.scenario", WRITE.replace("propose n1", "propose n2"))
     t.wavetank("run", *mine, x).expect(1, out="`forwards`")
     t.wavetank("check", "-q", *mine).expect(1, out="`forwards`")
+
+
+@needs_go
+@pytest.mark.slow
+def test_a_late_report_of_a_write_is_tried(t):
+    mine = engine(t, BUGS["written_aba"])
+    t.wavetank("fuzz", *mine, "--seeds=78..78").expect(1, out="Committed stays")
+
+
+@needs_go
+@pytest.mark.slow
+def test_a_refusal_must_not_restart_the_timer(t):
+    refuses = go('\t\tr.send(Message{Type: "RequestVoteReply"', "\t\tr.ready.ResetTimeout = true\n")
+    text = (
+        "cluster 3\noption election_timeout 200ms..210ms\ntimeout n1\ntimeout n3\n"
+        "deliver n1 -> n2\ncrash n1\ndelay n3 -> n2 140ms\ncut n2 -> n3\npause n3\n"
+        "advance 400ms\nexpect leader\n"
+    )
+    mine = engine(t, Variant("go", "", [before(refuses)]))
+    t.wavetank("run", *mine, t.scenario("x.scenario", text)).expect(1, out="election timer anew")

@@ -18,20 +18,6 @@ static bool may_be_from_leader(const review *r, const server *s, const trace_env
                                          m->head.term >= review_node(r, s->id)->term);
 }
 
-static void on_event(review *r, server *s, const trace_event *e)
-{
-    const bool hears =
-        e->kind == SIM_EVENT_DELIVER && may_be_from_leader(r, s, trace_envelope_of(e));
-    const bool resigns = e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER;
-    const bool speaks =
-        e->kind == SIM_EVENT_SEND && (!trace_envelope_of(e)->reply || is_yes(e));
-    if (hears || resigns)
-        s->contact = e;
-    if (hears || speaks || e->kind == SIM_EVENT_RESUME ||
-        e->delta->changed & (SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_VOTE))
-        wait_anew(s, s->reaction.input ? s->reaction.input : e);
-}
-
 /* Libraries put off a campaign while a change or a snapshot is not applied yet.  Test: random
  * runs of the core. */
 static bool must_campaign(const review *r, const server *s)
@@ -40,6 +26,40 @@ static bool must_campaign(const review *r, const server *s)
     return n->role_id != SIM_LEADER && sim_has(n->members.voters, s->id) &&
            !r->changes_members && !s->has_wrong_clock &&
            !trace_model_fault(r->model, TRACE_FAULT_DISK_FULL, s->id, 0);
+}
+
+/* A candidate that cannot win could keep the others waiting in this way.  A refusal that raises
+ * the term is no such case, because wait_anew() has taken it. */
+static void judge_late_timer(review *r, server *s, const trace_event *timer)
+{
+    const trace_event *cause = trace_event_numbered(r->t, timer->cause);
+    const trace_event *since = s->election.step;
+    if (!cause || cause->kind != SIM_EVENT_DELIVER || !since || cause <= since ||
+        r->habits.has_own_clock || !must_campaign(r, s))
+        return;
+    const trace_envelope *m = trace_envelope_of(cause);
+    if (m->rpc == TRACE_RPC_VOTE && !m->reply && s->boot < since &&
+        timer->at_us - since->at_us > review_timeout(r, s).high &&
+        timer->at_us - cause->at_us <= review_timeout(r, s).high)
+        review_accuse(r, s, FIGURE_2_timeout_starts_election, cause,
+                      "refuses %s its vote, but starts its election timer anew",
+                      r->t->names[m->head.from]);
+}
+
+static void on_event(review *r, server *s, const trace_event *e)
+{
+    const bool hears =
+        e->kind == SIM_EVENT_DELIVER && may_be_from_leader(r, s, trace_envelope_of(e));
+    const bool resigns = e->kind == SIM_EVENT_ROLE && e->as->role.from == SIM_LEADER;
+    const bool speaks =
+        e->kind == SIM_EVENT_SEND && (!trace_envelope_of(e)->reply || is_yes(e));
+    if (is_timer(e, SIM_TIMER_ELECTION))
+        judge_late_timer(r, s, e);
+    if (hears || resigns)
+        s->contact = e;
+    if (hears || speaks || e->kind == SIM_EVENT_RESUME ||
+        e->delta->changed & (SIM_STATE_ROLE | SIM_STATE_TERM | SIM_STATE_VOTE))
+        wait_anew(s, s->reaction.input ? s->reaction.input : e);
 }
 
 /* A library may let its timer run, and look at its last contact when it expires, as

@@ -22,6 +22,8 @@ static void play_with_omissions(search_generator *g)
 
 /* ---- old messages ------------------------------------------------------------------------ */
 
+enum { OLD_US = 180 * SEARCH_MS }; /* longer than the heartbeats that follow take */
+
 /* Returns false if no message can be delivered. */
 static bool find_oldest_message(const search_generator *g, search_move *out)
 {
@@ -47,8 +49,9 @@ static void settle_with_copies(search_generator *g)
 {
     search_move message;
     for (uint32_t left = 3 * g->nodes; left && find_oldest_message(g, &message); left--) {
+        message.amount = OLD_US;
         if (search_one_in(g, 3) && play_on(g, MOVE_DUPLICATE, message))
-            play_on(g, MOVE_HOLD_TYPE, message);
+            play_on(g, MOVE_DELAY, message);
         if (!play_on(g, MOVE_DELIVER, message))
             break;
     }
@@ -68,6 +71,7 @@ static void keep_old_messages(search_generator *g)
         for (sim_id id = 1; id <= g->nodes; id++)
             maybe(g, 2, MOVE_SNAPSHOT, id, 0);
     }
+    search_add(g, (search_move){.verb = MOVE_ADVANCE, .amount = OLD_US});
 }
 
 /* ---- late reports ------------------------------------------------------------------------ */
@@ -98,7 +102,7 @@ void search_play_neighbor(search_generator *g)
         report_writes_late(g);
     else
         keep_old_messages(g);
-    search_heal_all(g); /* the old messages arrive */
+    search_heal_all(g);
     step(g, MOVE_SETTLE, 0, 0);
     step(g, MOVE_PROBE_WRITE, 0, 0);
     step(g, MOVE_PROBE_CATCH_UP, 0, 0);
