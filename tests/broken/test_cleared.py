@@ -78,7 +78,7 @@ def test_a_core_that_fails_otherwise_is_no_evidence(t: Case, builds: Path) -> No
     engine = broken_engine.with_flaw(builds, "plugin", "false_failure")
     for rest, reason in (
         ("crash all; restart all wiped; elect n1", "has another violation"),
-        ("restart n1", "does not get to the end of this scenario"),
+        ("resume n1", "does not get to the end of this scenario"),
     ):
         result = t.wavetank("run", "--engine", engine, write(t, f"{HARMLESS}; {rest}"))
         result.expect(1, out=f"{reason}, so this neither blames nor clears", not_out=CLEARED)

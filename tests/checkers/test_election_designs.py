@@ -135,7 +135,7 @@ def test_a_resumed_leader_must_read_what_a_client_was_told(t):
     def read_after_restart(written):
         lead = [save(1, "n1"), append(1, noop(1))]
         entry = append(2, {"term": 1, "data": "1 add 1"})
-        steps = ["cluster 2", step("n1", *lead, role="leader"), step("n2", *lead)]
+        steps = ["cluster 2", "tolerant", step("n1", *lead, role="leader"), step("n2", *lead)]
         steps += [step("n1", entry, command='propose n1 "add 1"'), step("n2", entry)]
         steps += [step("n2", commit=2), step("n1", commit=written), "crash n1", "restart n1"]
         steps += [step("n1", role="leader", commit=1), 'read n1 "get"']

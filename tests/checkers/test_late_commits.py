@@ -124,6 +124,7 @@ def test_a_candidate_may_show_a_commit_of_a_leader_that_is_still_in_office(t):
     """n2 applies a change that leaves only n3, after n1 has committed by the old members."""
     steps = [
         "cluster 3",
+        "tolerant",
         step("n1", save(1, "n1"), append(1, *LOG), role="leader"),
         step("n2", save(1), append(1, *LOG)),
         step("n2", commit=2, voters="n3"),

@@ -282,7 +282,7 @@ def test_the_checker_goes_on(t, rule):
     case = CASES[rule]
     holds_a_disk = any(str(line).startswith("hold disk") for line in case.breaks)
     greeting = case.greeting | {"synchronous_writes": not holds_a_disk}
-    steps = [*case.setup, *case.breaks]
+    steps = [*case.setup, "tolerant", *case.breaks]
     play(t, steps, **greeting).expect(1, out=["\nThe risk\n", f"fuzz --waive {rule} --engine"])
     assert rules_in(t, "rule") == [rule]
 

@@ -10,8 +10,8 @@ STALE_READ = 'read n1 "get" stale as r; expect r ok "7"'
 LEARNER = "cluster 3; learner n4; preset elected n2"
 PROMOTION = 'load "add 1" every 5ms; advance 500ms; {}; promote n4 as p; await p ok within 500ms'
 LOST_WRITE = (
-    'cluster 3; elect n1; advance 100ms; disk n1 slow 3ms; cut n1 -> n2 n3; propose n1 "add 7"; '
-    'advance 10ms; crash n1; heal; restart n1; advance 1s; expect all state "7"'
+    'cluster 3; elect n1; advance 100ms; disk n1 slow 30ms; cut n1 -> n2 n3; propose n1 "add 7"; '
+    'advance 35ms; crash n1; heal; restart n1; advance 1s; expect all state "7"'
 )
 AFTER_VIOLATION = (
     'cluster 3; bug no_dedupe; preset elected n2; request ada "add 1" as w; drop n2 -> ada; '
