@@ -71,7 +71,7 @@ def test_the_outputs_of_a_crash(t):
 def test_a_trace_loses_only_folders_that_are_known_to_be_this_machines(t):
     t.wavetank("new", "--engine", "python", "mine").expect(0)
     kept = "PUT /v1/kv/config/app via /raft/stream/n2, ../up/x and /etc/hosts"
-    local = [t.path("mine/a.py"), "/home/anna/raft/b.go", "/scratch/c.log"]
+    local = [t.path("mine/a.py"), "/srv/anna/raft/b.go", "/scratch/c.log"]
     printing = f"\\1        print({kept!r}, *{local!r}, file=__import__('sys').stderr)\n"
     source = t.read("mine/raft.py")
     t.write("mine/raft.py", re.sub(r"(def _on_request_vote\(.*\n)", printing, source))
@@ -80,7 +80,7 @@ def test_a_trace_loses_only_folders_that_are_known_to_be_this_machines(t):
     t.wavetank(
         *("run", "--engine", f"python3 {t.path('mine/main.py')}", "a.scenario"),
         cwd=t.path("work"),
-        env={"HOME": "/home/anna", "TMPDIR": t.path("tmp")},
+        env={"HOME": "/srv/anna", "TMPDIR": t.path("tmp")},
     ).expect(0)
     assert f"{kept} …/a.py …/b.go /scratch/c.log" in t.read("work/out/json/a.trace.jsonl")
 

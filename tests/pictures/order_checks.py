@@ -10,6 +10,7 @@ from collections import Counter, defaultdict
 from itertools import pairwise
 
 import diagram_rows
+from step_checks import effect_faults, start_faults
 
 SLACK_US = 20_000  # a round trip; a smaller error of time misleads nobody
 LONG_US = 100_000  # and this much more for each row, may pass without a gap or a band:
@@ -395,6 +396,8 @@ class Reader:
         acts = re.search(r"appends|commits|votes|T\d", row.words)
         if node in self.stopped and acts and not steps:
             self.say(row, f"stopped node acts: {node}, after its {self.stopped[node]}")
+        if re.search(r"follower T\d+.*commits [\d–]+, quorum", row.words):
+            self.say(row, f"out of order: {node} counts a quorum after it steps down")
         for role, term in ROLE.findall(row.words):
             self.anchor(role, node, int(term))
         for step in steps:
@@ -570,6 +573,8 @@ class Reader:
 
 def svg_faults(facts, s):
     """`s` is a Section of figure_checks.py.  A band ends at the next row of a node."""
+    yield from effect_faults(s)
+    yield from start_faults(s)
     for seq, words in s.bands.items():
         if ROUNDS.search(words):
             end = min([x for x in s.labels if x > seq], default=facts.events[-1]["seq"] + 1)

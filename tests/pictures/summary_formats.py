@@ -1,12 +1,14 @@
 """What the SVG, Mermaid and PlantUML of a summary state, compared with its printed rows."""
 
 import re
+from collections import Counter
 from xml.etree import ElementTree
 
 from summary_claims import SVG, names, pages_of, rows_of
 
 IS_LOGS = re.compile("all logs|log of")
-LEGEND = r"Legend:|((green )?bar|(dashed )?arrow|line to ×|●) = "
+LEGEND = r"Legend:|((green )?bar|(dashed )?arrow|line to ×|●) = |routine messages are"
+ASIDE = r"still cut  |(to|from) n\d|the same$"  # belongs to the row above
 # What a page's markup has, and what its legend then has to say.
 SIGNS = {
     r'class="(lead|pl) ': "green:",
@@ -71,13 +73,17 @@ def svg_logs(row):
         yield f"{group.get('data-node')}: {' '.join(boxes)}"
 
 
+def plain_markup(page):
+    text = re.sub(r"</?(?:b|color)(?::[^>]*)?>|__|\*\*", "", page.read_text("utf-8"))
+    text = re.sub(r"&?#(\d+);", lambda x: chr(int(x[1])), text)
+    return re.sub(r"<U\+(\w+)>", lambda x: chr(int(x[1], 16)), text)
+
+
 def markup_rows(path):
     """A sentence for each row, or the list of its logs."""
     rows = []
     for page in pages_of(path):
-        text = re.sub(r"</?(?:b|color)(?::[^>]*)?>|__|\*\*", "", page.read_text("utf-8"))
-        text = re.sub(r"&?#(\d+);", lambda x: chr(int(x[1])), text)
-        text = re.sub(r"<U\+(\w+)>", lambda x: chr(int(x[1], 16)), text)
+        text = plain_markup(page)
         order = re.findall(r"(?m)^participant \W?(n\d)", text)
         lines = re.findall(r"(?m)^ *(?:== (.*) ==|(.*?) : (.*))$", text)
         for heading, head, label in lines:
@@ -95,13 +101,31 @@ def markup_rows(path):
                 )
                 logs = logs.replace("all logs", " ".join(order))
                 rows.append(re.split(r"<br/>(?=logs? of)", logs))
-            elif not re.match(LEGEND, words) and not re.match(r"still cut  |(to|from) n\d", words):
+            elif not re.match(LEGEND, words) and not re.match(ASIDE, words):
                 rows.append(words)
     return rows
 
 
-def differences(svg, printed):
-    """A picture may show only the end of a log, but nothing that the text contradicts."""
+def wordings(text, messages):
+    """A story's picture cites no event, and an arrow's label need not repeat its ends."""
+    text = re.sub("^== (.*) ==$", r"\1", text)
+    if not messages:
+        return [text]
+    found = messages.message_of(text)
+    short = text.replace(f" {found[2]} → {found[3]}", "", 1) if found else text
+    return [without_citations(x) for x in (text, short)]
+
+
+def without_citations(text):
+    text = re.sub(r" (until|because) (?:line|event)s? \d+", r" \1 a step", text)
+    text = re.sub(r" \((?:line|event)s? \d[\d, and]*\)", "", text)
+    text = re.sub(r"(,| at| in| of| since) (?:line|event)s? \d+([\d, and]*(?=\)))?", "", text)
+    return text.replace("until a later step", "until a step")
+
+
+def differences(svg, printed, messages=None):
+    """A picture may show only the end of a log, but nothing that the text contradicts.  A story
+    has `messages`, of story_rules.py."""
     drawn = list(rows_of(svg))
     if [seq for seq, _, _ in drawn] != [seq for seq, _ in printed]:
         yield "the SVG has other events"
@@ -121,8 +145,49 @@ def differences(svg, printed):
                     for x in shown[node]
                 )
             else:
-                agree = row == re.sub("^== (.*) ==$", r"\1", text)
+                agree = (without_citations(row) if messages else row) in wordings(text, messages)
             if not agree:
                 yield f"{suffix} has {row!r} instead of {text!r}"
     for page in pages_of(svg):
         yield from (f"the legend of {page.name} lacks {x!r}" for x in unexplained_signs(page))
+
+
+def missing_rows(svg, printed, messages):
+    """For a story of any run: each format has the words of each row, in their order."""
+
+    def squeezed(text):
+        return re.sub(r"\s", "", without_citations(re.sub(r"\\n|<br/>", " ", text)))
+
+    formats = {x: plain_markup(svg.with_suffix(x)) for x in (".mmd", ".puml")}
+    formats[".svg"] = " ".join(sentence for _, sentence, _ in rows_of(svg))
+    for suffix, text in formats.items():
+        rest = squeezed(text)
+        for _, row in printed:
+            # An explanation has other units of time in a picture, and may be cut short there.
+            if re.match("Violated|Expectation failed|Failed", row):
+                break
+            forms = [x for x in map(squeezed, wordings(row, messages)) if x in rest]
+            if forms:
+                rest = rest[min(rest.index(x) + len(x) for x in forms) :]
+            elif not IS_LOGS.match(row):
+                yield f"{suffix} lacks {row!r}"
+
+
+def wrong_arrows(svg, printed, messages):
+    """Each single message has an arrow between its ends: dashed for a reply, crossed if lost."""
+    wanted = Counter(
+        (a, b, found[1].endswith("Reply"), " · lost: " in text)
+        for _, text in printed
+        if (found := messages.message_of(text))
+        for a in messages.names(found[2])
+        for b in messages.names(found[3])
+    )
+    mermaid = svg.with_suffix(".mmd").read_text("utf-8")
+    name_of = dict(re.findall(r"(?m)^ *participant (\S+) as (.*)$", mermaid))
+    arrows = re.findall(r"(?m)^ *(\S+) (--?)(>>|x) (\S+) :", mermaid)
+    drawn = Counter((name_of[a], name_of[b], line == "--", end == "x") for a, line, end, b in arrows)
+    if set(messages.nodes) <= set(name_of.values()):  # else nodes share columns
+        yield from (f"Mermaid lacks the arrow {x}" for x in wanted - drawn)
+    for _, sentence, row in rows_of(svg):
+        if messages.message_of(sentence) and row.find(SVG + "path") is None:
+            yield f"the SVG has no arrow for {sentence!r}"

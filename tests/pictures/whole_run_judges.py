@@ -26,7 +26,7 @@ def draw_whole(t, trace, out):
         Path(t.path(out), name).parent.mkdir(parents=True, exist_ok=True)
     Path(t.path(out), "json/a.trace.jsonl").write_bytes(Path(t.path(trace)).read_bytes())
     for name in FILES:
-        t.wavetank("render", "-q", trace, "-o", f"{out}/{name}").expect(0)
+        t.wavetank("render", "-q", "--messages", trace, "-o", f"{out}/{name}").expect(0)
 
 
 def renumbered(run, first, last):

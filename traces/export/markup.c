@@ -186,7 +186,6 @@ sim_set markup_take_alike(const excerpt *s, const char **texts, int32_t column)
 excerpt *markup_start(const trace *t, trace_picture_options options)
 {
     excerpt *s = sim_alloc(sizeof *s);
-    options.prepare |= !options.as_one;
     options.width = 0;
     options.medium = TRACE_PICTURE_SCREEN;
     excerpt_start(s, t, &options);
@@ -197,7 +196,10 @@ excerpt *markup_start(const trace *t, trace_picture_options options)
 bool markup_export(const trace *t, markup_writer *write, const trace_picture_options *options,
                    trace_files files)
 {
-    excerpt *s = markup_start(t, options ? *options : (trace_picture_options){0});
+    trace_picture_options chosen = options ? *options : (trace_picture_options){0};
+    chosen.prepare |=
+        !chosen.as_one; /* it has a file of its own, which no reader has to open */
+    excerpt *s = markup_start(t, chosen);
     sim_text text = {0};
     bool good = true;
     while (good && diagram_next(s)) {
@@ -218,16 +220,14 @@ bool markup_export(const trace *t, markup_writer *write, const trace_picture_opt
     return good;
 }
 
-bool markup_section(const trace *t, markup_writer *write, uint32_t section,
-                    const struct trace_text_filter *filter, sim_text *out)
+bool markup_whole_run(const trace *t, markup_writer *write,
+                      const struct trace_text_filter *filter, sim_text *out)
 {
-    if (!t->events_n)
-        return false;
-    if (!section)
-        section = t->events[trace_failing_seq(t) - 1].section;
-    excerpt *s = markup_start(t, (trace_picture_options){.section = section});
+    trace_picture_options options = {.as_one = true};
+    options.summary = trace_needs_story(t, &options);
+    options.story = options.summary ? TRACE_STORY : TRACE_NO_STORY;
+    excerpt *s = markup_start(t, options);
     s->filter = filter;
-    /* With section 0, a failure before the first section is the first thing that is drawn. */
     const bool found = diagram_next(s);
     if (found)
         write(s, out);

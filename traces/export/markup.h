@@ -43,9 +43,9 @@ typedef void markup_writer(excerpt *s, sim_text *out);
 /* One file for each section that the options select. They may be NULL. */
 bool markup_export(const trace *t, markup_writer *write, const trace_picture_options *options,
                    trace_files files);
-/* Appends one section, or for 0 that of trace_failing_seq(). False if there is no such section.
- */
-bool markup_section(const trace *t, markup_writer *write, uint32_t section,
-                    const struct trace_text_filter *filter, sim_text *out);
+/* Appends the whole run as one diagram, or its story if that is too long (picture.h).  False if
+ * there is nothing to draw. */
+bool markup_whole_run(const trace *t, markup_writer *write,
+                      const struct trace_text_filter *filter, sim_text *out);
 
 #endif

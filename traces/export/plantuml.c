@@ -304,6 +304,7 @@ static void put_statements(writer *w)
 
 static void put_legend(writer *w)
 {
+    const char *dashed = w->s->options.story ? "dashed arrow = reply" : "dashed arrow = votes";
     const char *const parts[] = {
         w->legend & MARKUP_ENTRIES ? "__**index@term**__ = committed" : NULL,
         w->legend & MARKUP_ENTRIES ? "(index@term) = not known by its node to be committed"
@@ -313,11 +314,14 @@ static void put_legend(writer *w)
         w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,
         w->all.has_leaders ? "green bar = leader" : NULL,
         w->all.has_outages ? "red bar = the client is not served" : NULL,
-        w->all.has_votes ? "dashed arrow = votes" : NULL,
+        w->all.has_votes ? dashed : NULL,
         w->all.has_copies ? "arrow = delivered" : NULL,
         w->all.has_losses ? "line to × = dropped or held" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
         w->all.has_pale ? "gray = did not lead to the failure" : NULL,
+        w->s->options.story && !w->s->t->imported
+            ? "routine messages are folded, and ~--messages draws all"
+            : NULL,
     };
     size_t n = 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {

@@ -39,11 +39,6 @@ static inline bool builder_is_unwrapped(const builder *b)
     return b->limits.band_columns == STATEMENT_UNWRAPPED;
 }
 
-static inline bool node_leads(const node_state *n)
-{
-    return n->role_id == SIM_LEADER && !n->down;
-}
-
 /* ---- statement_builder.c ---- */
 
 const char *builder_filtered(excerpt *s, const char *text);

@@ -29,7 +29,7 @@ static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t e
 {
     if (row->arrows.lost)
         b->out->has_losses = true;
-    else if (row->arrows.inward)
+    else if (b->s->options.story ? row->arrows.dashed : row->arrows.inward)
         b->out->has_votes = true;
     else
         b->out->has_copies = true;
@@ -39,7 +39,7 @@ static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t e
                     .look = summary_arrow_look(row),
                     .from = row->arrows.inward ? end : hub,
                     .to = row->arrows.inward ? hub : end,
-                    .reply = summary_arrows_are_dashed(row),
+                    .reply = row->arrows.dashed,
                     .lost = row->arrows.lost},
         (size_t)length_min(LANE_COLUMNS * abs(end - hub) + 8, (int32_t)b->limits.band_columns));
 }
@@ -54,6 +54,22 @@ static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t e
     sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, peers));
 }
 
+/* Single messages have an arrow each.  The first takes the collected sentence. */
+static bool add_message_arrows(builder *b, const summary_row *row, int32_t hub)
+{
+    bool has_arrow = false;
+    for (int32_t i = 0; i < b->s->columns_n; i++) {
+        const sim_set peers = b->s->columns[i].nodes & row->arrows.peers;
+        if (i == hub || !peers)
+            continue;
+        if (has_arrow)
+            sim_text_put(&b->text, "the same");
+        add_arrow(b, row, hub, i);
+        has_arrow = true;
+    }
+    return has_arrow;
+}
+
 /* An arrow cannot have several heads.  One to the farthest peer takes the collected sentence,
  * and a second one shows the peers on the other side.  Returns false, and leaves the sentence,
  * if the hub has no column, or no peer is in another column. */
@@ -62,6 +78,8 @@ static bool add_summary_arrows(builder *b, const summary_row *row)
     const int32_t hub = b->s->column_of[row->arrows.hub];
     if (hub < 0)
         return false;
+    if (row->arrows.ends_piece)
+        return add_message_arrows(b, row, hub);
     const column_span peers = span_of(b->s, row->arrows.peers);
     const int32_t left = length_min(peers.first, hub);
     const int32_t right = length_max(peers.last, hub);
@@ -90,6 +108,8 @@ static moment_kind band_like(const summary_row *row)
 {
     if (row->kind == ROW_FAILURE)
         return MOMENT_FAILURE;
+    if (row->look == LOOK_PASSED && row->kind == ROW_EPISODE)
+        return MOMENT_PASSED;
     return row->look == LOOK_SCRIPT ? MOMENT_NOTE : MOMENT_SETTING;
 }
 
@@ -103,6 +123,8 @@ static void add_summary_note(builder *b, const summary_row *row)
                       .to = span.last,
                       .wide = span.first < span.last};
     note.role = look_is_box(row->look) && !note.wide;
+    note.fault =
+        b->s->options.story && row->look == LOOK_TROUBLE; /* it stays in a long report */
     if (row->kind != ROW_EPISODE || span.first > span.last) {
         note.kind = kind_across(row);
         note.band = band_like(row);
@@ -137,6 +159,29 @@ static void put_time(builder *b, const moment *m)
     sim_text_format(&b->text, "%s · ", time);
 }
 
+/* Whether the arrows of a row's messages show their ends, which its label then need not name.
+ */
+static bool shows_ends(const excerpt *s, const summary_row *row)
+{
+    const sim_set ends = row->arrows.peers | sim_one(row->arrows.hub);
+    for (sim_id id = 0; (id = sim_next(ends, id));)
+        if (s->column_of[id] < 0 || s->columns[s->column_of[id]].n > 1)
+            return false;
+    return true;
+}
+
+static const char *label_of(excerpt *s, const summary_row *row)
+{
+    summary_row label = *row;
+    const uint32_t at = row->arrows.ends_piece;
+    if (at && shows_ends(s, row)) {
+        label.words.n--;
+        memmove(label.words.at + at, label.words.at + at + 1,
+                (label.words.n - at) * sizeof *label.words.at);
+    }
+    return summary_sentence(s, &label);
+}
+
 static void put_summary_row(builder *b, const moment *m)
 {
     const summary_row *row = m->summary;
@@ -146,7 +191,7 @@ static void put_summary_row(builder *b, const moment *m)
         put_time(b, m);
     sim_text_put(&b->text, row->lines_max ? words_join(&b->s->arena, row->words.at[0].text,
                                                        "\n", builder_few_lines(b, &harm), NULL)
-                                          : summary_sentence(b->s, row));
+                                          : label_of(b->s, row));
 }
 
 void builder_add_summary(builder *b)

@@ -84,6 +84,7 @@ void trace_summary_find(const trace *t, const trace_picture_options *options,
     chosen.width = WIDTH_FOR_ALL;
     excerpt *s = sim_alloc(sizeof *s);
     excerpt_start(s, t, &chosen);
+    s->has_rows_of_text = true;
     *out = (trace_summary){.n = summary_next(s) ? s->moments.n : 0};
     out->at = sim_arena_take(&out->arena, (out->n + 1) * sizeof *out->at);
     for (size_t i = 0; i < out->n; i++) {
@@ -151,6 +152,26 @@ void trace_summary_print(const trace *t, const trace_summary *summary, size_t co
                     columns ? columns : SIZE_MAX, out);
     }
     sim_text_free(&time);
+}
+
+static void put_line(const char *words, size_t columns, sim_text *out)
+{
+    sim_text plain = sim_text_of("");
+    sim_text line = {0};
+    sim_text_plain(&plain, words, strcspn(words, "\n"));
+    put_wrapped(plain.at, 0, columns ? columns : SIZE_MAX, &line);
+    sim_text_put(out, line.at);
+    sim_text_free(&plain);
+    sim_text_free(&line);
+}
+
+void trace_story_print(const trace *t, const trace_summary *story, size_t columns,
+                       sim_text *out)
+{
+    put_line(*t->header.title ? t->header.title : "A run", columns, out);
+    trace_summary_print(t, story, columns, out);
+    if (!t->imported)
+        put_line(STORY_LEGEND, columns, out);
 }
 
 void trace_summary_story(const trace *t, sim_text *out)

@@ -33,6 +33,9 @@ void trace_summary_free(trace_summary *summary);
  * continues on further lines, unless that is 0. */
 void trace_summary_print(const trace *t, const trace_summary *summary, size_t columns,
                          sim_text *out);
+/* The same for a story, with the run's title above the rows and its legend below. */
+void trace_story_print(const trace *t, const trace_summary *story, size_t columns,
+                       sim_text *out);
 /* Appends what two runs are compared by: the rows without times, events, outages and
  * explanations. */
 void trace_summary_story(const trace *t, sim_text *out);

@@ -698,7 +698,8 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     }
     trace_model_step(s->model);
     count_reads(s, e);
-    if (e->kind == SIM_EVENT_SECTION || trace_disk_op(e) == SIM_DISK_OP_RELEASED)
+    if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_PARTITION ||
+        e->kind == SIM_EVENT_HEAL || trace_disk_op(e) == SIM_DISK_OP_RELEASED)
         s->barrier = e->seq;
     for (sim_id id = 1; s->t->imported && id <= s->t->header.nodes_n; id++)
         take_node(s, id, NULL); /* its state may have become unknown */

@@ -557,6 +557,16 @@ static int32_t silence_x(const page *p, int32_t y, int32_t width)
     return best;
 }
 
+/* A number that is too wide for the margin gets a smaller font, and then the unit of hours. */
+static void draw_instant(sim_arena *a, sim_text *o, uint64_t ms, int32_t y)
+{
+    enum { RIGHT = 42 * PX, ROOM = RIGHT - PX, MS_PER_HOUR = 3600000 };
+    const char *words = words_number(a, ms);
+    if (words_width(words, 8, false) > ROOM)
+        words = words_join(a, words_number(a, ms / MS_PER_HOUR), " h", NULL);
+    svg_text(o, words_width(words, 10, false) > ROOM ? "u d" : "d", RIGHT, y, SVG_END, words);
+}
+
 static void draw_time(page *p, sim_text *o, const layout_row *r, int32_t row_at,
                       int32_t y)
 {
@@ -568,7 +578,7 @@ static void draw_time(page *p, sim_text *o, const layout_row *r, int32_t row_at,
     if (!p->l->compact && p->l->s->t->imported)
         draw_origin(p->l->s, o, &p->l->s->t->events[r->moments->seq - 1], y + 11 * PX);
     else if (!p->l->compact && (is_period || ms != r->before_us / 1000 || row_at == p->from))
-        svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_END, words_number(a, ms));
+        draw_instant(a, o, ms, y + 11 * PX);
     if (!p->l->compact && is_period)
         svg_text(o, "d", 42 * PX, y + 11 * PX, SVG_START,
                  words_join(a, "–", words_number(a, r->moments->until_us / 1000), NULL));

@@ -140,4 +140,7 @@ enum {
 /* A log as a row of boxes with terms, around x. Returns LOG_SHOWS_ bits. */
 uint32_t log_draw(sim_text *o, const layout *l, const node_state *n, int32_t x, int32_t y);
 
+/* Whether the view's one page is at most so high (picture.c). */
+bool picture_fits(excerpt *s, int32_t height);
+
 #endif

@@ -72,11 +72,26 @@ static void add_message(layout *l, const moment *m, phrase_list *list)
 /* A thread that goes on is the reason for the rest of its card, so it stands before a box. */
 enum { RANK_THREAD, RANK_BOX, RANK_OTHER, RANKS };
 
-static int rank_of(const effect *x, const piece *first)
+/* A box has the term, so it may stand before a new term and its vote, but before nothing else:
+ * a leaving leader commits, and only then steps down. */
+static bool follows_other_words(excerpt *s, const moment *m, const effect *box)
+{
+    for (const effect *x = m->effects; x != box; x = x->next) {
+        pieces words = {0};
+        const sim_event_kind kind = x->e->kind;
+        if (kind != SIM_EVENT_TERM && kind != SIM_EVENT_VOTE && kind != SIM_EVENT_PROCEED)
+            effect_words(s, m, x, &words);
+        if (words.n && !look_is_box(words.at->look))
+            return true;
+    }
+    return false;
+}
+
+static int rank_of(excerpt *s, const moment *m, const effect *x, const piece *first)
 {
     if (x->e->kind == SIM_EVENT_PROCEED)
         return RANK_THREAD;
-    return look_is_box(first->look) ? RANK_BOX : RANK_OTHER;
+    return look_is_box(first->look) && !follows_other_words(s, m, x) ? RANK_BOX : RANK_OTHER;
 }
 
 /* Adds a phrase for each effect of this rank.  A term and the vote after it share one phrase:
@@ -87,7 +102,7 @@ static void add_effects_of_rank(layout *l, const moment *m, int rank, phrase_lis
     for (const effect *x = m->effects; x; x = x->next) {
         const uint32_t before = words.n;
         effect_words(l->s, m, x, &words);
-        if (words.n == before || rank_of(x, &words.at[before]) != rank) {
+        if (words.n == before || rank_of(l->s, m, x, &words.at[before]) != rank) {
             words.n = before;
             continue;
         }

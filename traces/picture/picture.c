@@ -187,7 +187,8 @@ static void report_moments(const excerpt *s, uint64_t *shown)
     }
 }
 
-static bool draw_section(excerpt *s, trace_files files)
+/* `height` gets that of the last page. */
+static bool draw_section(excerpt *s, trace_files files, int32_t *height)
 {
     layout l;
     node_state now[SIM_NODES_MAX];
@@ -208,6 +209,7 @@ static bool draw_section(excerpt *s, trace_files files)
         p.from = p.to;
         p.to = ends[p.number++];
         page_draw(&p);
+        *height = p.sheet.height;
         good =
             sheet_write(&p.sheet, files,
                         words_join(a, words_number(a, excerpt_section(s)),
@@ -219,6 +221,18 @@ static bool draw_section(excerpt *s, trace_files files)
     if (s->options.moments)
         report_moments(s, s->options.moments);
     return good;
+}
+
+bool picture_fits(excerpt *s, int32_t height)
+{
+    /* A row has at most one moment for each column.  This spares a long run its layout. */
+    if (s->moments.n / (size_t)s->columns_n > (size_t)(height / LINE))
+        return false;
+    sim_text svg = {0};
+    int32_t drawn = 0;
+    draw_section(s, trace_text_files(&svg), &drawn);
+    sim_text_free(&svg);
+    return drawn <= height;
 }
 
 static bool draw_summary(excerpt *s, trace_files files)
@@ -247,8 +261,9 @@ bool trace_export_pictures(const trace *t, const trace_picture_options *options,
     excerpt *s = sim_alloc(sizeof *s);
     excerpt_start(s, t, options);
     bool good = true;
+    int32_t height = 0;
     while (good && diagram_next(s))
-        good = s->options.summary ? draw_summary(s, files) : draw_section(s, files);
+        good = s->options.summary ? draw_summary(s, files) : draw_section(s, files, &height);
     excerpt_free(s);
     free(s);
     return good;

@@ -144,14 +144,20 @@ static void collect_reasons(excerpt *s, const moment *m, reason_list *list)
     }
 }
 
-/* The formats of text put no names before a reason, because each column has its own arrow. */
+/* The formats of text put no names before a reason, because each column has its own arrow.  The
+ * row of a story names its senders. */
+static bool are_senders_plain(const excerpt *s, const reason_list *list)
+{
+    return s->options.story ? list->n == 1 : s->as_text;
+}
+
 static const char *reason_words(excerpt *s, const reason_list *list, uint32_t i)
 {
     const char *newer = newer_log_words(s, list->words[i], list->servers[i]);
     if (newer)
         return newer;
     const char *words = *list->words[i] ? list->words[i] : "reason unknown";
-    if (!list->needs_names || !list->servers[i] || s->as_text)
+    if (!list->needs_names || !list->servers[i] || are_senders_plain(s, list))
         return words;
     return words_whole(&s->arena, trace_servers_words(&s->arena, s->t, list->servers[i]), ": ",
                        words, NULL);
@@ -165,7 +171,7 @@ void refusal_words(excerpt *s, const moment *m, pieces *out)
         return; /* "reason unknown" is worth its room only beside known ones */
     for (uint32_t i = 0; i < list.n; i++) {
         const bool is_last = i + 1 == list.n && !list.has_more;
-        const char *end = s->as_text || is_last ? "" : ";";
+        const char *end = are_senders_plain(s, &list) || is_last ? "" : ";";
         pieces_add(out, LOOK_DIM, words_join(&s->arena, reason_words(s, &list, i), end, NULL));
     }
     if (list.has_more)

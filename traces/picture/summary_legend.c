@@ -35,6 +35,9 @@ typedef enum legend_item {
     EVIDENCE,
     UNCOMMITTED,
     COMMITTED,
+    REPLIES,
+    FOLDED,
+    FOLDED_BRIEFLY,
     LEGEND_ITEMS
 } legend_item;
 
@@ -70,7 +73,16 @@ static const char *const texts[LEGEND_ITEMS] = {
     [EVIDENCE] = "red in a log: evidence",
     [UNCOMMITTED] = "faint: not committed",
     [COMMITTED] = "underlined: committed",
+    [REPLIES] = "dashed arrow: reply",
+    [FOLDED] = STORY_LEGEND,
+    [FOLDED_BRIEFLY] = "routine messages are folded",
 };
+
+/* The words of its row explain such a sign, or a Raft engineer knows it.  A slide omits these.
+ */
+static const legend_item familiar[] = {LEADER,  CANDIDATE, FOLLOWER, DOWN,  GROUP,      TERM,
+                                       NO_TERM, REPLIES,   COPIES,   CRASH, NO_ARRIVAL, DOT,
+                                       CIRCLE,  STOPPED,   FAULT,    READ,  SNAPSHOT,   FACT};
 
 static void find_lifelines(const layout *l, const node_state *columns, bool *has)
 {
@@ -126,7 +138,9 @@ static void find_row(const layout *l, const moment *m, bool *has)
     find_sign(l, &row->sign, has);
     if (row->kind == ROW_LOGS)
         find_logs(l, row->after, has);
-    if (row->arrows.peers)
+    if (row->arrows.peers && l->s->options.story && !row->arrows.lost)
+        has[row->arrows.dashed ? REPLIES : COPIES] = true;
+    else if (row->arrows.peers)
         has[row->arrows.lost ? NO_ARRIVAL : row->arrows.inward ? VOTES : COPIES] = true;
     has[CANDIDATE] |= row->look == LOOK_CANDIDATE;
 }
@@ -168,5 +182,10 @@ int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text 
             find_row(l, l->rows[i].moments, has);
     }
     has[VARIANT] = has[ENTRY] && l->s->variants.n;
+    if (l->s->options.story && !l->s->t->imported)
+        has[l->compact ? FOLDED_BRIEFLY : FOLDED] = true;
+    if (l->s->options.story && layout_is_slide(l))
+        for (size_t i = 0; i < sizeof familiar / sizeof *familiar; i++)
+            has[familiar[i]] = false;
     return draw_items(l, has, o, y);
 }

@@ -410,7 +410,8 @@ static void draw_sign(page *p, const row_sign *sign, int32_t x, int32_t y)
 static int32_t hub_reach(const layout *l, const summary_row *row)
 {
     const row_sign *sign = &row->sign;
-    if (summary_sign_kind(l, sign) == SIGN_BOX)
+    if (summary_sign_kind(l, sign) == SIGN_BOX &&
+        (!row->arrows.ends_piece || sim_has(sign->nodes, row->arrows.hub)))
         return summary_box_width(sign) / 2;
     return row->arrows.inward ? BAR_HALF : 0;
 }
@@ -477,7 +478,7 @@ static void draw_arrows(page *p, const summary_row *row, int32_t y)
     excerpt *s = p->l->s;
     const char *css = look_class(summary_arrow_look(row));
     const char *line_css =
-        summary_arrows_are_dashed(row) ? words_join(&s->arena, css, CSS_AND_DASHED, NULL) : css;
+        row->arrows.dashed ? words_join(&s->arena, css, CSS_AND_DASHED, NULL) : css;
     if (s->column_of[row->arrows.hub] < 0) {
         draw_stubs(p, row, css, line_css, y);
     } else {
@@ -531,6 +532,23 @@ static void hide_lifelines(page *p, int32_t at, const char *css)
     page_cover(p, l->margin, top_of(p, at), width, l->rows[at].height);
 }
 
+static void draw_note_frame(page *p, int32_t at)
+{
+    const layout *l = p->l;
+    const int32_t left = text_left(l, l->rows[at].moments->summary) - FAILURE_PADDING;
+    int32_t width = 0;
+    for (const label *line = l->rows[at].moments->labels; line; line = line->next) {
+        int32_t used = 0;
+        for (uint32_t i = 0; i < line->n; i++)
+            used += piece_width(&line->at[i], l->small);
+        width = length_max(width, used);
+    }
+    const int32_t padding = l->compact ? 0 : 2 * PX;
+    svg_rect(&p->sheet.body, "note", left, top_of(p, at) - padding,
+             length_min(width + (2 * FAILURE_PADDING), l->width - PX - left),
+             l->rows[at].height + (2 * padding), 2 * PX);
+}
+
 /* A row that goes across the lifelines hides them. */
 static void draw_ground(page *p, int32_t at)
 {
@@ -538,6 +556,8 @@ static void draw_ground(page *p, int32_t at)
     const summary_row *row = l->rows[at].moments->summary;
     if (row->kind == ROW_FAILURE)
         draw_failure_frame(p, at);
+    else if (row->is_note)
+        draw_note_frame(p, at);
     else if (row->kind == ROW_HEADING && text_left(l, row) < l->right)
         hide_lifelines(p, at, "band");
     else if (row->kind == ROW_LOGS && logs_place(l, 0).left < l->right)

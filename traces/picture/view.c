@@ -8,7 +8,7 @@ static bool is_preparation(const trace_event *e)
     return e->kind == SIM_EVENT_SECTION && e->as->section.prepare;
 }
 
-static bool is_shown(const excerpt *s, const trace_event *section)
+bool view_shows(const excerpt *s, const trace_event *section)
 {
     const trace_picture_options *o = &s->options;
     const uint64_t decisive[] = {s->focus.facts[0], s->focus.facts[1], s->focus.end};
@@ -65,7 +65,7 @@ view view_find_next(excerpt *s)
         done = view_end_of_section(s->t, section);
         const uint64_t first = sim_max(o->first, section->seq);
         const uint64_t last = o->last ? sim_min(o->last, done) : done;
-        if (first <= last && is_shown(s, section))
+        if (first <= last && view_shows(s, section))
             add_to_view(&v, section, first, last);
         else if (v.sections && section->section <= s->sections)
             s->is_prepared[section->section] = true;

@@ -14,6 +14,8 @@ typedef struct view {           /* what one diagram shows */
 void view_count_sections(excerpt *s);
 /* The next section that is to be drawn, or with `as_one` all from the first to the last. */
 view view_find_next(excerpt *s);
+/* Whether the section that begins with this event is drawn. */
+bool view_shows(const excerpt *s, const trace_event *section);
 /* The number of the last event of this event's section. */
 uint64_t view_end_of_section(const trace *t, const trace_event *e);
 

@@ -212,18 +212,13 @@ START_TEST(plantuml_continues_on_further_pages)
 }
 END_TEST
 
-START_TEST(one_section_is_written_to_a_buffer)
+START_TEST(a_report_has_the_whole_run_in_one_diagram)
 {
-    const char *all = drawn(trace_export_mermaid, story());
     trace *t = story();
-    static const uint32_t asked[] = {1, 2, 0}; /* the failure is in the third */
     sim_text text = {0};
-    for (uint32_t i = 0; i < 3; i++) {
-        sim_text_format(&text, "# %u\n", i + 1);
-        ck_assert(trace_mermaid_section(t, asked[i], NULL, &text));
-    }
-    ck_assert(!trace_mermaid_section(t, 4, NULL, &text));
-    ck_assert_str_eq(text.at, all);
+    ck_assert(trace_mermaid_of_report(t, NULL, &text));
+    ck_assert_uint_eq(times(text.at, "sequenceDiagram"), 1);
+    ck_assert_ptr_null(strchr(text.at, '`'));
     sim_text_free(&text);
     trace_free(t);
 }
@@ -266,7 +261,7 @@ int main(void)
     tcase_add_test(tcase, a_node_has_a_name_that_no_parser_takes_for_a_word);
     tcase_add_test(tcase, mermaid_leaves_out_the_middle_of_what_it_would_refuse);
     tcase_add_test(tcase, plantuml_continues_on_further_pages);
-    tcase_add_test(tcase, one_section_is_written_to_a_buffer);
+    tcase_add_test(tcase, a_report_has_the_whole_run_in_one_diagram);
     tcase_add_test(tcase, a_run_that_was_cut_short_says_so);
     tcase_add_test(tcase, a_failing_disk_is_told);
     suite_add_tcase(suite, tcase);

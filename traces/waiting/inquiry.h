@@ -783,6 +783,9 @@ const char *wait_entry(inquiry *q, sim_entry_id id);                    /* "2@1"
 const char *wait_time(inquiry *q, uint64_t us); /* with three significant digits */
 /* For a point in time.  wait_pack() gives it more digits if another one would look equal. */
 const char *wait_instant(inquiry *q, uint64_t at_us);
+/* Words between these two are only in trace_waiting_line.in_ms, which is for pictures. */
+#define WAIT_PICTURE_BEGIN "\x1f<"
+#define WAIT_PICTURE_END   "\x1f>"
 /* The lines that set the option of these nodes: " (option heartbeat, line 3)" if one sets it
  * for all nodes, " (heartbeat of n2, line 4)" for others, and "" if they have the default. */
 const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes);

@@ -32,9 +32,14 @@ const char *wait_option(inquiry *q, trace_option_id option, sim_set nodes)
         if (!setting->line)
             continue;
         const char *line = wait_line(q, setting->line);
+        const char *value = /* a picture may omit the line */
+            setting->value
+                ? wait_format(q, WAIT_PICTURE_BEGIN ": %s" WAIT_PICTURE_END, setting->value)
+                : "";
         text = setting->nodes == q->all
-                   ? wait_format(q, "%s (option %s, %s)", text, name, line)
-                   : wait_format(q, "%s (%s of %s, %s)", text, name, wait_names(q, same), line);
+                   ? wait_format(q, "%s (option %s%s, %s)", text, name, value, line)
+                   : wait_format(q, "%s (%s of %s%s, %s)", text, name, wait_names(q, same),
+                                 value, line);
     }
     return text;
 }

@@ -110,11 +110,25 @@ static uint32_t digits_of_instant(const inquiry *q, uint64_t us)
     return digits;
 }
 
+static bool is_picture_mark(const char *text)
+{
+    return sim_starts_with(text, WAIT_PICTURE_BEGIN) || sim_starts_with(text, WAIT_PICTURE_END);
+}
+
 /* Copies the text, with its marked times written out. */
 static void put_instants(const inquiry *q, const char *text, bool in_ms, sim_text *out)
 {
     sim_text_set(out, "");
     while (*text) {
+        if (!in_ms && sim_starts_with(text, WAIT_PICTURE_BEGIN)) {
+            const char *end = strstr(text, WAIT_PICTURE_END);
+            text = end ? end : text + strlen(text); /* a full line is cut short */
+            continue;
+        }
+        if (is_picture_mark(text)) {
+            text += strlen(WAIT_PICTURE_END);
+            continue;
+        }
         uint64_t us;
         const size_t len = read_instant(text, &us);
         if (!len) {
@@ -294,6 +308,9 @@ static void append(char line[TRACE_WAITING_TEXT_BYTES], const char *text)
         }
         if (read_instant(text, &us)) {
             bytes = read_instant(text, &us);
+            printable = true;
+        } else if (is_picture_mark(text)) {
+            bytes = strlen(WAIT_PICTURE_END);
             printable = true;
         }
         if (len + bytes + sizeof "…" > TRACE_WAITING_TEXT_BYTES) {

@@ -233,89 +233,13 @@ static void add_evidence(report *r)
                      "and term 2. `wavetank help notation` explains the other signs.\n\n");
 }
 
-/* Whether the section has a fact of the violation, or a loss, fault or breach that led to it.
- */
-static bool has_cause(const trace *t, const trace_dependencies *d, uint32_t section)
-{
-    for (size_t i = 0; i < 2; i++)
-        if (d->facts[i] && t->events[d->facts[i] - 1].section == section)
-            return true;
-    for (uint32_t i = 0; i < d->losses_n; i++)
-        if (t->events[d->losses[i].seq - 1].section == section)
-            return true;
-    for (const trace_event *e = t->events; d->distance && e < t->events + t->events_n; e++)
-        if (e->section == section && trace_begins_fault(e) && trace_depends_on(d, e->seq))
-            return true;
-    for (uint32_t i = 0; i < d->marks_n; i++)
-        if (d->marks[i].rule && t->events[d->marks[i].step - 1].section == section)
-            return true;
-    return false;
-}
-
-/* Whether "Why it waits" names a fault or a lost message of the section. */
-static bool has_named_fault(const trace *t, const trace_waiting *why, uint32_t section)
-{
-    for (uint32_t i = 0; i < why->lines_n; i++)
-        for (uint32_t k = 0; k < why->lines[i].events_n; k++) {
-            const trace_event *e = &t->events[why->lines[i].events[k] - 1];
-            if ((e->kind == SIM_EVENT_DROP || trace_begins_fault(e)) && e->section == section)
-                return true;
-        }
-    return false;
-}
-
 /* The paths must go before the notes are wrapped: a line break would hide the rest of one. */
-static bool draw_section(report *r, uint32_t section)
-{
-    const trace_text_filter filter = {machine_paths_filter, &r->data};
-    return trace_mermaid_section(r->ran->trace, section, &filter, &r->piece);
-}
-
-static void draw_outline(report *r, uint32_t section)
-{
-    const trace_text_filter filter = {machine_paths_filter, &r->data};
-    sim_text_clear(&r->piece);
-    trace_mermaid_outline(r->ran->trace, section, &filter, &r->piece);
-}
-
-static void add_earlier_diagrams(report *r)
-{
-    /* Trackers limit the length of an issue. */
-    enum { EARLIER_BYTES_MAX = 10000, OUTLINES_BYTES_MAX = 6000 };
-    const trace *t = r->ran->trace;
-    const size_t start = r->out.len;
-    trace_dependencies causes;
-    trace_dependencies_of(t, r->failure, &causes);
-    trace_waiting why = {0};
-    if (r->failure->kind == SIM_EVENT_EXPECT)
-        trace_why_waiting(t, r->failure->seq, &why);
-    for (uint32_t section = 1; section < r->failure->section; section++) {
-        if (!(has_cause(t, &causes, section) || has_named_fault(t, &why, section)) ||
-            !draw_section(r, section))
-            continue;
-        const bool fits = r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX;
-        sim_text_format(&r->out, "## Messages of section %" PRIu32 "\n\n", section);
-        if (!fits)
-            draw_outline(r, section);
-        if (r->out.len - start + r->piece.len <= EARLIER_BYTES_MAX + OUTLINES_BYTES_MAX)
-            add_block(r, "mermaid");
-        else
-            sim_text_put(&r->out,
-                         "The diagram is too long; add `--mermaid` to the command.\n\n");
-        sim_text_clear(&r->piece);
-    }
-    trace_dependencies_free(&causes);
-}
-
 static void add_diagram(report *r)
 {
-    if (r->failure &&
-        (r->failure->kind == SIM_EVENT_VIOLATION || r->failure->kind == SIM_EVENT_EXPECT))
-        add_earlier_diagrams(r);
-    if (!draw_section(r, 0))
+    const trace_text_filter filter = {machine_paths_filter, &r->data};
+    if (!trace_mermaid_of_report(r->ran->trace, &filter, &r->piece))
         return;
-    sim_text_format(&r->out, "## Messages of the %s\n\n",
-                    r->failure ? "section that fails" : "last section");
+    sim_text_put(&r->out, "## Messages\n\n");
     add_block(r, "mermaid");
 }
 

@@ -142,7 +142,10 @@ void outputs_put_text(const outputs *o, trace *t, sim_text *out)
     /* In ASCII, some words are longer. */
     for (size_t i = 0; o->format.ascii && i < rows.n; i++)
         rows.at[i].text = cells_plain(&arena, rows.at[i].text, /*ascii=*/true);
-    trace_summary_print(t, &rows, o->format.columns, &text);
+    if (picture.story && rows.n)
+        trace_story_print(t, &rows, o->format.columns, &text);
+    else
+        trace_summary_print(t, &rows, o->format.columns, &text);
     sim_text_put(out, o->format.ascii ? cells_plain(&arena, text.at, true) : text.at);
     trace_summary_free(&rows);
     sim_arena_free(&arena);

@@ -28,6 +28,7 @@ enum { DELIVERIES_KEPT = 64 };
 typedef struct follower {
     size_t arrival; /* the place of a snapshot that it has not installed yet, or 0 */
     size_t repair;  /* the place of its latest */
+    const trace_event *repaired_by; /* the delivery with which that began, or NULL */
     /* The latest deliveries that had entries, in a ring, and that of the latest snapshot. */
     const trace_event *deliveries[DELIVERIES_KEPT], *snapshot;
     size_t deliveries_n;
@@ -133,7 +134,14 @@ static trace_episode *open_repair(const episode_survey *s, sim_id node,
                                   const trace_event *delivery)
 {
     const size_t place = s->copies->followers[node].repair;
-    return can_show(s, place, node, delivery) ? episode_if_open(s, place) : NULL;
+    trace_episode *repair =
+        can_show(s, place, node, delivery) ? episode_if_open(s, place) : NULL;
+    if (!repair || delivery == s->copies->followers[node].repaired_by)
+        return repair;
+    if (repair->matters || repair->is_told_above)
+        return NULL;
+    repair->message = NULL; /* no single message has caused it */
+    return repair;
 }
 
 /* Adds a REPAIR or an INSTALL, from the sender of the delivery to the node of the event. */
@@ -145,6 +153,8 @@ static trace_episode *add_transfer(episode_survey *s, trace_episode_kind kind,
     added->peers = sim_one(e->node_id);
     episode_involve(s, s->out->n, added->peers);
     s->copies->followers[e->node_id].repair = kind == TRACE_EPISODE_REPAIR ? s->out->n : 0;
+    s->copies->followers[e->node_id].repaired_by = delivery;
+    episode_take_cause(s, delivery);
     return added;
 }
 
@@ -191,6 +201,7 @@ static void read_copies(episode_survey *s, const trace_event *e)
         const trace_event *carrier = carrier_of(s, e, id);
         if (is_own_entry(s, e, carrier))
             continue;
+        episode_note_effect(s, carrier);
         const size_t written = episode_note_copy(s, e, i);
         if (can_show(s, written, node, carrier)) {
             episode_at(s, written)->peers |= sim_one(node);
@@ -272,15 +283,24 @@ static void read_install(episode_survey *s, const trace_event *e, bool has_only_
         delivery = f->snapshot;
     sim_id sender = trace_sender(delivery);
     trace_episode *arrival = episode_at(s, f->arrival);
+    trace_episode joined = {0}; /* the arrival, if the new episode takes its place */
     if (arrival && !has_only_arrived) {
         const bool follows_at_once =
             s->acted[e->node_id] == f->arrival && episode_if_open(s, f->arrival) &&
             arrival->log.added.last.index == e->as->snapshot.last.index;
         arrival->is_removed = follows_at_once;
+        joined = *arrival;
         sender = follows_at_once ? arrival->node : 0; /* only one of the two names it */
     }
     trace_episode *install = add_transfer(s, TRACE_EPISODE_INSTALL, e, NULL);
     install->node = sender;
+    if (joined.is_removed) {
+        install->message = joined.message;
+        install->matters = joined.matters;
+        install->is_told_above = joined.is_told_above;
+    } else if (sender && trace_envelope_of(delivery)->rpc == TRACE_RPC_SNAPSHOT) {
+        episode_take_cause(s, delivery);
+    }
     install->log.added.last = e->as->snapshot.last;
     install->log.has_only_arrived = has_only_arrived;
     f->arrival = has_only_arrived ? s->out->n : 0;

@@ -167,7 +167,8 @@ static bool transfer_the_same(const trace_episode *a, const trace_episode *b)
 /* Lets `into` tell `next` too.  False: they are not similar, and nothing has changed. */
 static bool try_to_join(trace_episode *into, const trace_episode *next, bool is_busy)
 {
-    if (into->kind != next->kind)
+    if (into->kind != next->kind || into->matters || next->matters ||
+        into->is_told_above != next->is_told_above)
         return false;
     if (is_request(into) && fare_alike(into, next, is_busy)) {
         join_request(into, next);
@@ -185,12 +186,14 @@ static bool try_to_join(trace_episode *into, const trace_episode *next, bool is_
             return false;
         into->count++;
         into->log.added = next->log.added;
+        into->message = NULL;
         return true;
     }
     /* Several receivers get the same. */
     if ((into->kind == TRACE_EPISODE_REPAIR || into->kind == TRACE_EPISODE_INSTALL) &&
         transfer_the_same(into, next)) {
         into->peers |= next->peers;
+        into->message = NULL;
         return true;
     }
     return false;

@@ -20,7 +20,7 @@ static trace_episode *add_election(episode_survey *s, const trace_event *e, sim_
     sim_set deposed = 0;
     for (size_t place = s->out->n; place; place--) {
         trace_episode *last = episode_at(s, place);
-        if (last->kind != TRACE_EPISODE_STEP_DOWN || last->term.last != term ||
+        if (last->kind != TRACE_EPISODE_STEP_DOWN || last->matters || last->term.last != term ||
             last->term.first >= term || last->node == leader ||
             (campaign && last->first < campaign->began))
             break;
@@ -52,6 +52,7 @@ static void read_election(episode_survey *s, const trace_event *e)
     trace_episode *x = add_election(s, e, e->node_id, known_term(n), campaign);
     x->miscount = trace_miscount_of(s->t, e, n);
     x->peers = (quorum ? quorum : votes) | x->miscount.old_votes | x->miscount.pre_votes;
+    x->term.told_votes = episode_told_votes(s, e->node_id, known_term(n));
     episode_involve(s, s->out->n, x->peers);
     s->electors[e->node_id].term = known_term(n);
 }
@@ -82,6 +83,9 @@ static void read_step_down(episode_survey *s, const trace_event *e)
     x->term.first = from;
     x->term.last = to;
     episode_involve(s, s->out->n, sim_one(e->node_id));
+    const trace_event *delivery = trace_delivery_behind(s->t, e);
+    if (from < to && delivery && trace_envelope_of(delivery)->head.term == to)
+        episode_take_cause(s, delivery);
 }
 
 /* ---- all events ---- */

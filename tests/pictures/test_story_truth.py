@@ -1,0 +1,83 @@
+"""The story of a run meets the judges of story_rules.py, in every format.
+
+With WHOLE_RUNS=all, they read every bundled scenario instead of a sample.  STORY_SEEDS chooses the
+random runs, such as 1..200."""
+
+import os
+from collections import Counter
+from pathlib import Path
+
+import pytest
+import random_scenarios
+from harness import ROOT, check_none
+from story_rules import judge_story, rows_of_story, write_story
+from svg_checks import look_at
+
+SAMPLE_STEP = 1 if os.environ.get("WHOLE_RUNS") == "all" else 12
+FIRST, LAST = map(int, os.environ.get("STORY_SEEDS", "1..8").split(".."))
+GENERATORS = [random_scenarios.with_writes] * 3 + [random_scenarios.under_load]
+
+LATE = """cluster 3
+elect n1
+propose n1 "add 1"
+hold n1 -> n3
+cut n1 -> n2
+settle
+crash n1
+release n1 -> n3
+settle
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3600)
+def test_the_bundled_scenarios_are_told_truly(t):
+    t.wavetank("run", "-q", os.path.join(ROOT, "scenarios")).expect(0)
+    traces = sorted(Path(t.path("out/json")).rglob("*.trace.jsonl"))[::SAMPLE_STEP]
+    wrong, total = [], Counter()
+    for trace in traces:
+        faults, checked = judge_story(trace)
+        wrong += [f"{trace.name}: {x}" for x in faults[:2]]
+        total += checked
+    check_none(wrong[:40])
+    look_at(sorted(map(str, Path(t.path("out/json")).rglob("*.svg"))))
+    print(f"# {len(traces)} runs: {dict(total)}")
+    assert total["one row"] > len(traces) / 2
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3600)
+def test_random_runs_are_told_truly(t):
+    wrong, total = [], Counter()
+    for seed in range(FIRST, LAST + 1):
+        generate = GENERATORS[seed % len(GENERATORS)]
+        scenario = t.write("a.scenario", generate(seed).text())
+        has_passed = t.wavetank("run", "-q", "--out", str(seed), scenario).code == 0
+        faults, checked = judge_story(
+            t.path(f"{seed}/json/a.trace.jsonl"),
+            has_own_commands=has_passed and generate is random_scenarios.with_writes,
+        )
+        wrong += [f"seed {seed}: {x}" for x in faults[:2]]
+        total += checked
+    check_none(wrong[:40])
+    look_at(sorted(map(str, Path(t.folder).rglob("*.svg"))))
+    print(f"# {dict(total)}")
+    assert total["one row"] and total["entry arrow"] and total["a late message says so"]
+
+
+@pytest.mark.parametrize(
+    ("true", "false", "rule"),
+    [
+        ("n1 → n3 T1", "n1 → n3 T2", "a message fits the row"),
+        ("n1 → n2 T1", "n1 → n2 n3 T1", "a message fits the row"),
+        ("lost: cut", "lost: node is down", "a message fits the row"),
+        ("was held (sent before n1 crashed)", "", "a late message says so"),
+        ("n1 crashed", "n3 crashed", "what it has outlasted"),
+    ],
+)
+def test_the_rules_notice_a_false_row(t, true, false, rule):
+    t.wavetank("run", "-q", t.write("a.scenario", LATE)).expect(0)
+    trace = t.path("out/json/a.trace.jsonl")
+    check_none(judge_story(trace, has_own_commands=True)[0])
+    rows = [(seq, x.replace(true, false)) for seq, x in rows_of_story(write_story(trace))]
+    assert rule in [problem.split(":")[0] for problem in judge_story(trace, rows)[0]]

@@ -1,0 +1,419 @@
+/* episode_messages.c - chooses the single messages of a story (episodes.h).
+ *
+ * A message gets an episode where it arrives or is lost, if one of these facts holds:
+ *
+ *     named      a `deliver` line moves it, and no other
+ *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
+ *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
+ *     refusal    it is a reply that says no; not in a run with a load, which has many
+ *     lost       a request of the script has caused it, and still waits at the next fault
+ *     rare       it is a request other than a vote, an append or a snapshot, such as TimeoutNow
+ *
+ * A step-down, a repair or an installation names the message that causes it, in its own
+ * episode.
+ *
+ * A *chapter* ends at each fault, election and section.  Within one, a link shows each kind of
+ * message once and counts the others, unless they are named or evidence. */
+#include "sim/base/hash.h"
+#include "sim/base/map.h"
+#include "sim/base/memory.h"
+#include "traces/causes/dependencies.h"
+#include "traces/model/episodes/episode_survey.h"
+#include "traces/model/event_times.h"
+#include "traces/model/message_fields.h"
+
+#include <stdlib.h>
+
+enum {
+    CAUSES_MAX = 32, /* between a lost message and its request */
+    LATE_US = 20000, /* a round trip; a shorter flight misleads no reader */
+};
+
+typedef struct told_kind { /* of message, on one link */
+    uint64_t key;
+    size_t chapter;
+    trace_episode_message *message;
+} told_kind;
+
+typedef struct message_survey {
+    bool has_load;
+    bool *was_held;                /* by the position of a send */
+    trace_episode_message **told;  /* by the seq of a delivery or a drop; or NULL */
+    const trace_event *next_fault; /* the first after the event that was last asked about */
+    size_t chapter;                /* the place of the episode that begins it */
+    size_t places_seen;
+    sim_pool *pool;
+    sim_map kinds; /* of told_kind */
+    struct {
+        const trace_event *stopped_or_started, *outdated; /* the latest of each, or NULL */
+        uint64_t voted_term;
+        sim_set told_votes; /* for this node, in that term */
+    } nodes[SIM_NODES_MAX + 1];
+} message_survey;
+
+/* ---- the facts ---- */
+
+static bool ends_message(const trace_event *e)
+{
+    return e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_DROP;
+}
+
+/* The search ends with the line, or at its second message. */
+static bool is_named(const trace *t, const trace_event *e)
+{
+    if (e->seq == 1 || trace_verb(e - 1) != SIM_VERB_DELIVER)
+        return false;
+    for (const trace_event *x = e + 1; x < t->events + t->events_n; x++) {
+        if (x->kind == SIM_EVENT_COMMAND)
+            break;
+        if (x->kind == SIM_EVENT_DELIVER)
+            return false;
+    }
+    return true;
+}
+
+static bool is_evidence(const trace_dependencies *d, const trace_event *e)
+{
+    if (!d->distance || !d->blames)
+        return false;
+    for (int i = 0; i < 2; i++)
+        if (d->facts[i] && d->step[d->facts[i]] == e->seq)
+            return true;
+    for (uint32_t i = 0; i < d->losses_n; i++)
+        if (d->step[d->losses[i].seq] == e->seq)
+            return true;
+    return trace_mark_of(d, e->seq) != NULL;
+}
+
+/* The later of two events that come after the send, or NULL.  Each may be NULL. */
+static const trace_event *later_than(const trace_event *send, const trace_event *one,
+                                     const trace_event *other)
+{
+    const trace_event *later = !one || (other && other > one) ? other : one;
+    return later && later > send ? later : NULL;
+}
+
+static const trace_event *outlasted_lifecycle(const episode_survey *s, const trace_event *e)
+{
+    const sim_message *head = &trace_envelope_of(e)->head;
+    return later_than(trace_send_of(s->t, e), s->messages->nodes[head->from].stopped_or_started,
+                      s->messages->nodes[head->to].stopped_or_started);
+}
+
+static bool is_tampered_with(const episode_survey *s, const trace_event *e)
+{
+    const trace_event *send = trace_send_of(s->t, e);
+    const bool is_copy = send->as->message.id != e->as->message.id;
+    return send->as->message.forged || is_copy ||
+           s->messages->was_held[trace_envelope_of(e)->send];
+}
+
+/* A snapshot's reply says no until the last chunk has arrived. */
+static bool is_refusal(const trace_envelope *m)
+{
+    return m->reply && m->answer == TRACE_NO && m->rpc != TRACE_RPC_SNAPSHOT;
+}
+
+/* Events are asked about in their order, so all searches together pass the trace once. */
+static const trace_event *fault_after(const episode_survey *s, const trace_event *e)
+{
+    const trace_event **next = &s->messages->next_fault;
+    if (*next < e)
+        *next = e;
+    while (*next < s->t->events + s->t->events_n &&
+           ((*next)->kind < SIM_EVENT_CRASH || (*next)->kind > SIM_EVENT_HEAL))
+        ++*next;
+    return *next;
+}
+
+static bool leaves_request_waiting(const episode_survey *s, const trace_event *drop)
+{
+    const trace_event *x = trace_send_of(s->t, drop);
+    for (int i = 0; x && x->kind != SIM_EVENT_REQUEST; i++)
+        x = i == CAUSES_MAX || trace_ends_chain(s->t, x) ? NULL
+                                                         : trace_event_numbered(s->t, x->cause);
+    const request_record *r =
+        x && !trace_load_of(s->t, x) ? request_record_of(s->model, x) : NULL;
+    if (!r)
+        return false;
+    return !r->outcome || r->outcome->as->request.status != SIM_STATUS_OK ||
+           fault_after(s, drop) < r->outcome;
+}
+
+static bool matters(const episode_survey *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (!m->reply && m->rpc == TRACE_RPC_OTHER && !s->messages->has_load)
+        return true;
+    if (sim_is_request(m->kind, SIM_RPC_TIMEOUT_NOW))
+        return true;
+    if (e->kind == SIM_EVENT_DROP)
+        return leaves_request_waiting(s, e);
+    /* A load always has messages on their way, and some that are refused. */
+    return is_tampered_with(s, e) ||
+           (!s->messages->has_load && (outlasted_lifecycle(s, e) || is_refusal(m)));
+}
+
+/* ---- a message ---- */
+
+static sim_id hub_of(const trace_envelope *m)
+{
+    return m->reply ? m->head.to : m->head.from;
+}
+
+static sim_id peer_of(const trace_envelope *m)
+{
+    return m->reply ? m->head.from : m->head.to;
+}
+
+/* Its facts, as the only one of its episode. */
+static trace_episode_message facts_of(const episode_survey *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    const trace_event *send = trace_send_of(s->t, e);
+    const trace_event *lifecycle = outlasted_lifecycle(s, e);
+    const trace_event *request = is_refusal(m) ? trace_delivery_behind(s->t, send) : NULL;
+    const trace_episode_message *told = request ? s->messages->told[request->seq] : NULL;
+    return (trace_episode_message){
+        .hub = hub_of(m),
+        .outlasted = lifecycle
+                         ? lifecycle
+                         : later_than(send, s->messages->nodes[m->head.from].outdated, NULL),
+        .is_late = e->at_us - send->at_us > LATE_US,
+        .is_on_slow_link = trace_model_fault(s->model, TRACE_FAULT_OWN_LATENCY, m->head.from,
+                                             m->head.to) != NULL,
+        .is_reason_told = told && told->ends_n == 1 && request->seq == send->cause,
+    };
+}
+
+static void add_end(const episode_survey *s, trace_episode_message *message,
+                    const trace_event *e)
+{
+    message->peers |= sim_one(peer_of(trace_envelope_of(e)));
+    message->ends[message->ends_n++] = e;
+    s->messages->told[e->seq] = message;
+}
+
+static trace_episode_message *new_message(const episode_survey *s, const trace_event *e)
+{
+    trace_episode_message *message = sim_arena_take(&s->out->arena, sizeof *message);
+    *message = facts_of(s, e);
+    message->ends = (const trace_event **)sim_arena_take(
+        &s->out->arena, s->t->header.nodes_n * sizeof(const trace_event *));
+    add_end(s, message, e);
+    return message;
+}
+
+static bool have_same_fields(const trace_envelope *one, const trace_envelope *other)
+{
+    const trace_fields a = trace_fields_of(one);
+    const trace_fields b = trace_fields_of(other);
+    return trace_same_type(one, other) && one->answer == other->answer &&
+           one->head.term == other->head.term && a.match == b.match && a.end == b.end &&
+           a.entries_n == b.entries_n && a.round == b.round && a.last.index == b.last.index &&
+           a.taken == b.taken;
+}
+
+/* Whether the words of the message are true of this one too, which has another peer. */
+static bool can_share(const episode_survey *s, const trace_episode_message *message,
+                      const trace_event *e)
+{
+    const trace_event *first = message->ends[0];
+    const trace_envelope *m = trace_envelope_of(e);
+    if (message->is_counted_alone || message->more || message->hub != hub_of(m) ||
+        sim_has(message->peers, peer_of(m)) || first->kind != e->kind ||
+        !have_same_fields(trace_envelope_of(first), m))
+        return false;
+    if (e->kind == SIM_EVENT_DROP)
+        return first->as->message.drop == e->as->message.drop;
+    /* A late message has words of its own, and a request has its receiver's reaction. */
+    const trace_episode_message own = facts_of(s, e);
+    const bool is_plain = !is_tampered_with(s, first) && !is_tampered_with(s, e) &&
+                          !message->outlasted && !own.outlasted && !message->is_late && !own.is_late;
+    return is_plain && m->reply && message->is_reason_told == own.is_reason_told &&
+           sim_equals(trace_or_empty(first->as->message.ignored),
+                      trace_or_empty(e->as->message.ignored));
+}
+
+/* ---- repeats ---- */
+
+static size_t chapter_of(const episode_survey *s)
+{
+    message_survey *survey = s->messages;
+    for (; survey->places_seen < s->out->n; survey->places_seen++) {
+        const trace_episode_kind kind = s->out->at[survey->places_seen].kind;
+        if (kind == TRACE_EPISODE_FAULT || kind == TRACE_EPISODE_ELECTION ||
+            kind == TRACE_EPISODE_SECTION)
+            survey->chapter = survey->places_seen + 1;
+    }
+    survey->places_seen = s->out->n; /* a preset's episode can be taken back */
+    return survey->chapter;
+}
+
+static told_kind *kind_of(const episode_survey *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    const uint64_t facts[] = {m->head.from, m->head.to, m->answer, e->kind,
+                              e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
+    const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
+    return sim_map_place(s->messages->pool, &s->messages->kinds, key);
+}
+
+/* ---- episodes ---- */
+
+/* The rows of votes keep the campaign's own row from telling its result, or drawing them again.
+ */
+static void note_vote(const episode_survey *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE)
+        return;
+    const sim_id candidate = hub_of(m);
+    trace_episode *campaigns = episode_at(s, s->electors[candidate].campaigns);
+    if (campaigns)
+        campaigns->term.has_votes_below = true;
+    if (m->rpc != TRACE_RPC_VOTE || m->answer != TRACE_YES || e->kind != SIM_EVENT_DELIVER)
+        return;
+    if (s->messages->nodes[candidate].voted_term < m->head.term) {
+        s->messages->nodes[candidate].voted_term = m->head.term;
+        s->messages->nodes[candidate].told_votes = 0;
+    }
+    if (s->messages->nodes[candidate].voted_term == m->head.term)
+        s->messages->nodes[candidate].told_votes |= sim_one(m->head.from);
+}
+
+static void tell(episode_survey *s, const trace_event *e, bool stands_alone)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    const size_t chapter = chapter_of(s);
+    told_kind *kind = kind_of(s, e);
+    if (!stands_alone && kind->message && kind->chapter == chapter) {
+        kind->message->more++;
+        return;
+    }
+    trace_episode *x = stands_alone ? NULL : episode_if_last(s, TRACE_EPISODE_MESSAGE);
+    if (x && can_share(s, x->message, e)) {
+        add_end(s, x->message, e);
+        x->seq = e->seq;
+    } else {
+        trace_episode_message *message = new_message(s, e);
+        message->is_counted_alone = stands_alone;
+        x = episode_add_turning_point(s, TRACE_EPISODE_MESSAGE, e);
+        x->message = message;
+        x->node = message->hub;
+    }
+    x->peers = x->message->peers;
+    kind->chapter = chapter;
+    kind->message = x->message;
+    note_vote(s, e);
+    if (stands_alone) /* the script has chosen the order */
+        s->copy_barrier = s->out->n;
+    if (e->kind == SIM_EVENT_DELIVER && !m->reply) /* no row above may show what it brings */
+        episode_involve(s, s->out->n, sim_one(m->head.to));
+}
+
+static void note_event(episode_survey *s, const trace_event *e)
+{
+    message_survey *survey = s->messages;
+    if (e->kind == SIM_EVENT_HOLD)
+        survey->was_held[trace_envelope_of(e)->send] = true;
+    if (!e->node_id || sim_event_is_message(e->kind))
+        return;
+    if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
+        survey->nodes[e->node_id].stopped_or_started = e;
+    const bool steps_down = e->kind == SIM_EVENT_ROLE && trace_node_leads(&s->before);
+    if (e->kind == SIM_EVENT_TERM || steps_down)
+        survey->nodes[e->node_id].outdated = e;
+    const bool is_write = e->kind == SIM_EVENT_DISK && e->as->disk.write;
+    if (is_write || e->kind == SIM_EVENT_SNAPSHOT || e->delta->changed & ~(uint32_t)SIM_STATE_LEADER)
+        episode_note_effect(s, trace_delivery_behind(s->t, e));
+}
+
+void episode_read_messages(episode_survey *s, const trace_event *e)
+{
+    if (!s->messages)
+        return;
+    note_event(s, e);
+    /* What the script drops has an episode of episode_faults.c. */
+    if (!ends_message(e) ||
+        (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT))
+        return;
+    const sim_message *head = &trace_envelope_of(e)->head;
+    if (!head->from || !head->to || head->from == head->to ||
+        trace_send_of(s->t, e)->as->message.hidden)
+        return;
+    const bool stands_alone = is_named(s->t, e) || is_evidence(s->story->focus, e);
+    if (stands_alone || matters(s, e))
+        tell(s, e, stands_alone);
+}
+
+void episode_note_effect(episode_survey *s, const trace_event *delivery)
+{
+    if (s->messages && delivery && s->messages->told[delivery->seq])
+        s->messages->told[delivery->seq]->has_effect = true;
+}
+
+/* The episode of the message, if it has only this one and nothing but logs stands below it. */
+static trace_episode *own_episode_above(const episode_survey *s, const trace_event *delivery)
+{
+    trace_episode *above = episode_at(s, s->out->n - 1);
+    if (above && above->kind == TRACE_EPISODE_LOGS)
+        above = episode_at(s, s->out->n - 2);
+    if (!above || above->kind != TRACE_EPISODE_MESSAGE || above->first != delivery ||
+        above->message->ends_n > 1)
+        return NULL;
+    /* The row of its broken rule stands between the two. */
+    return trace_mark_of(s->story->focus, delivery->seq) ? NULL : above;
+}
+
+void episode_take_cause(episode_survey *s, const trace_event *delivery)
+{
+    if (!s->messages || !delivery || !trace_sender(delivery) ||
+        trace_sender(delivery) == delivery->node_id)
+        return;
+    trace_episode *x = episode_at(s, s->out->n);
+    trace_episode *own = own_episode_above(s, delivery);
+    if (own) {
+        own->is_removed = true;
+        x->message = own->message;
+        x->message->is_counted_alone = x->matters = true;
+    } else if (s->messages->told[delivery->seq]) {
+        x->is_told_above = true;
+    } else {
+        x->message = new_message(s, delivery);
+    }
+    episode_note_effect(s, delivery);
+}
+
+sim_set episode_told_votes(const episode_survey *s, sim_id candidate, uint64_t term)
+{
+    if (!s->messages || s->messages->nodes[candidate].voted_term != term)
+        return 0;
+    return s->messages->nodes[candidate].told_votes;
+}
+
+void episode_begin_messages(episode_survey *s)
+{
+    if (!s->story || !s->story->has_messages)
+        return;
+    const size_t n = (size_t)s->t->events_n + 1;
+    s->messages = sim_alloc(sizeof *s->messages);
+    s->messages->has_load = trace_has_load(s->t);
+    s->messages->was_held = sim_alloc(n * sizeof(bool));
+    s->messages->told =
+        (trace_episode_message **)sim_alloc(n * sizeof(trace_episode_message *));
+    s->messages->next_fault = s->t->events;
+    s->messages->pool = sim_pool_new(NULL);
+    s->messages->kinds = (sim_map){.item_bytes = sizeof(told_kind)};
+}
+
+void episode_end_messages(episode_survey *s)
+{
+    if (!s->messages)
+        return;
+    sim_pool_free(s->messages->pool);
+    free(s->messages->was_held);
+    free((void *)s->messages->told);
+    free(s->messages);
+    s->messages = NULL;
+}

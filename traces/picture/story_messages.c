@@ -1,0 +1,188 @@
+/* story_messages.c - the words and the arrow of a single message in a story.
+ *
+ *     AppendEntries n1 → n3 T1 +2@1 was held (sent before n1 crashed) · n3 refuses: stale term
+ *     type          ends    as in the full diagram, and why it is late   what its receiver does
+ */
+#include "sim/base/compare.h"
+#include "traces/picture/diagram.h"
+#include "traces/picture/summary_teller.h"
+#include "traces/text/fates.h"
+
+enum { REACTION_EVENTS = 128 }; /* after a delivery, among which its reaction is sought */
+
+/* ---- the message ---- */
+
+/* The pieces of an arrow's label in the full diagram, for all messages of the episode. */
+static pieces label_of(const teller *w)
+{
+    const trace_episode_message *told = w->x->message;
+    message *copies = sim_arena_take(w->a, told->ends_n * sizeof *copies);
+    for (uint32_t i = 0; i < told->ends_n; i++) {
+        copies[i] = *excerpt_message(w->s, told->ends[i]);
+        copies[i].next_received = i + 1 < told->ends_n ? &copies[i + 1] : NULL;
+    }
+    const moment arrival = {.received = copies, .received_last = &copies[told->ends_n - 1]};
+    pieces label = {0};
+    message_words(w->s, &arrival, &label);
+    return label;
+}
+
+static const char *outlasted_words(const teller *w, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_TERM)
+        return JOIN(w, "before ", e->node, " entered term ", number(w, e->as->term.to));
+    const char *deed = "stepped down";
+    if (e->kind == SIM_EVENT_CRASH)
+        deed = e->as->lifecycle.how_id == SIM_HOW_SHUTDOWN ? "shut down" : "crashed";
+    else if (e->kind == SIM_EVENT_RESTART)
+        deed = "restarted";
+    else if (e->kind == SIM_EVENT_PAUSE)
+        deed = "was paused";
+    else if (e->kind == SIM_EVENT_RESUME)
+        deed = "resumed";
+    return JOIN(w, "before ", e->node, " ", deed);
+}
+
+/* A flat arrow hides the flight, so the words must explain a late one. */
+static void say_lateness(const teller *w)
+{
+    const trace_episode_message *told = w->x->message;
+    const trace_event *end = told->ends[0];
+    const trace_event *send = trace_send_of(w->s->t, end);
+    const bool is_late = told->is_late;
+    if (told->ends_n > 1 || !(is_late || told->outlasted))
+        return;
+    const char *time = is_late ? diagram_time(w->s, send) : NULL;
+    const char *words = time ? JOIN(w, " at ", time) : "";
+    if (is_late && told->is_on_slow_link)
+        words = JOIN(w, words, " on a slow link");
+    if (told->outlasted)
+        words = JOIN(w, words, *words ? ", " : " ", outlasted_words(w, told->outlasted));
+    if (*words)
+        say(w, LOOK_DIM, JOIN(w, "(sent", words, ")"));
+}
+
+static void say_message(const teller *w)
+{
+    const trace_episode_message *told = w->x->message;
+    const trace_event *end = told->ends[0];
+    const trace_envelope *m = trace_envelope_of(end);
+    const bool is_lost = end->kind == SIM_EVENT_DROP;
+    const char *hub = w->s->t->names[told->hub];
+    const char *peers = names(w, told->peers);
+    say(w, is_lost ? LOOK_TROUBLE : message_look(end), m->type);
+    w->row->arrows.ends_piece = w->row->words.n;
+    say(w, LOOK_PLAIN, m->reply ? JOIN(w, peers, " → ", hub) : JOIN(w, hub, " → ", peers));
+    /* The label begins with a name, such as "heartbeat" or "refused", and the fields. */
+    enum { NAME, FIELDS, FIRST_REMARK };
+    const pieces label = label_of(w);
+    for (uint32_t i = 0; i < label.n; i++) {
+        const bool is_reason = i >= FIRST_REMARK && label.at[i].look == LOOK_DIM;
+        const bool names_type = i == NAME && sim_starts_with(m->type, label.at[i].text);
+        if (names_type || (is_reason && (told->is_reason_told || is_lost)))
+            continue;
+        if (is_reason && label.at[i - 1].look == LOOK_DIM && i == FIRST_REMARK)
+            end_with(w, ":");
+        if (i > FIRST_REMARK && !is_reason && w->row->words.at[w->row->words.n - 1].look == LOOK_DIM)
+            end_with(w, ",");
+        say(w, i == NAME ? LOOK_STRONG : label.at[i].look, label.at[i].text);
+    }
+    say_lateness(w);
+}
+
+static void draw_message(const teller *w)
+{
+    const trace_episode_message *told = w->x->message;
+    const trace_event *end = told->ends[0];
+    summary_row *row = w->row;
+    row->arrows.lost = end->kind == SIM_EVENT_DROP;
+    row->arrows.inward = row->arrows.dashed = trace_envelope_of(end)->reply;
+    row->look = row->arrows.lost ? LOOK_TROUBLE : message_look(end);
+    row->nodes |= sim_one(told->hub) | told->peers;
+    arrows(w, told->hub, told->peers);
+}
+
+static void say_more(const teller *w)
+{
+    const uint32_t more = w->x->message->more;
+    if (more)
+        say(w, LOOK_DIM,
+            JOIN(w, "(", number(w, more), more > 1 ? " more follow)" : " more follows)"));
+}
+
+/* ---- its receiver ---- */
+
+/* What the event says about the receiver of a message, or NULL. */
+static const char *deed_of(const teller *w, const trace_event *delivery, const trace_event *e)
+{
+    if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate != e->node_id)
+        return JOIN(w, "votes for ", w->s->t->names[e->as->vote.candidate]);
+    if (e->kind == SIM_EVENT_VOTE)
+        return "campaigns";
+    if (e->kind == SIM_EVENT_COMMIT)
+        return JOIN(w, "commits ", number(w, e->delta->commit));
+    const trace_envelope *sent = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+    if (!sent || !sent->reply || sent->answer != TRACE_NO || sent->rpc == TRACE_RPC_SNAPSHOT ||
+        e->cause != delivery->seq)
+        return NULL;
+    const char *objection = excerpt_message(w->s, delivery)->objection;
+    const char *why =
+        sent->rpc == TRACE_RPC_APPEND && objection ? objection : e->as->message.why;
+    why = why ? why : objection;
+    return JOIN(w, "refuses", why && *why ? ": " : NULL, why);
+}
+
+/* Appends and step-downs have rows of their own.  Returns whether it has said anything. */
+static bool say_reaction(const teller *w, const trace_event *delivery)
+{
+    const trace *t = w->s->t;
+    const uint64_t last = sim_min(t->events_n, delivery->seq + REACTION_EVENTS);
+    bool has_said = false;
+    for (const trace_event *e = delivery + 1; e < t->events + last; e++) {
+        if (e->node_id != delivery->node_id)
+            continue;
+        if (e->kind == SIM_EVENT_DELIVER || e->kind == SIM_EVENT_CRASH)
+            break;
+        const char *deed =
+            trace_delivery_behind(t, e) == delivery ? deed_of(w, delivery, e) : NULL;
+        if (!deed)
+            continue;
+        const look as = e->kind == SIM_EVENT_SEND ? LOOK_TROUBLE : LOOK_PLAIN;
+        say(w, as, has_said ? JOIN(w, "and ", deed) : JOIN(w, "· ", e->node, " ", deed));
+        has_said = true;
+    }
+    return has_said;
+}
+
+void story_tell_message(const teller *w)
+{
+    const trace_episode_message *told = w->x->message;
+    const trace_event *end = told->ends[0];
+    const trace_envelope *m = trace_envelope_of(end);
+    const bool is_about_log = m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_VOTE;
+    say_message(w);
+    if (end->kind == SIM_EVENT_DROP) {
+        say(w, LOOK_TROUBLE, JOIN(w, "· lost: ", trace_loss_words(end->as->message.drop)));
+    } else if (end->as->message.ignored) {
+        say(w, LOOK_PLAIN,
+            JOIN(w, "· ", end->node, told->ends_n > 1 ? " ignores them" : " ignores it"));
+    } else if (told->ends_n == 1) {
+        const bool has_reacted = say_reaction(w, end);
+        if (!has_reacted && !told->has_effect && !m->reply && is_about_log && !w->s->t->foreign)
+            say(w, LOOK_PLAIN, JOIN(w, "· ", end->node, " keeps its term and its log"));
+    }
+    say_more(w);
+    draw_message(w);
+}
+
+void story_name_cause(const teller *w)
+{
+    say_message(w);
+    say(w, LOOK_PLAIN, "·");
+}
+
+void story_draw_cause(const teller *w)
+{
+    say_more(w);
+    draw_message(w);
+}
