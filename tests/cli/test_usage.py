@@ -281,7 +281,7 @@ def test_features_check_finds_holes_and_errors(t):
 
 
 def test_an_option_without_effect_is_never_suggested(t):
-    result = t.wavetank("render", "--messages", "x.trace.jsonl")
+    result = t.wavetank("render", "--heartbeats", "x.trace.jsonl")
     result.expect(2, err="see: wavetank render --help", not_err="did you mean")
 
 
@@ -291,7 +291,7 @@ def test_a_word_that_is_a_librarys_field_and_a_message_has_the_help_of_both(t):
     t.wavetank("help", "CheckQuorum").expect(0, out="check_quorum", not_out=message)
 
 
-@pytest.mark.parametrize("option", ["--heartbeats", "--messages", "--puml-only"])
+@pytest.mark.parametrize("option", ["--heartbeats", "--puml-only"])
 def test_render_has_no_hidden_options(t, option):
     t.wavetank("run", t.scenario("x.scenario", "cluster 1\n")).expect(0)
     t.wavetank("render", option, "out/json/x.trace.jsonl").expect(2, err=f"no option {option}")

@@ -7,7 +7,8 @@
 
 #include <stdio.h>
 
-static const trace_picture_options story = {.summary = true, .story = TRACE_STORY, .as_one = true};
+static const trace_picture_options story = {
+    .summary = true, .story = TRACE_STORY, .as_one = true};
 
 /* Writes the text, and empties it. */
 static bool write_file(const char *name, const char *ending, sim_text *text)

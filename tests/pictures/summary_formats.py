@@ -185,7 +185,9 @@ def wrong_arrows(svg, printed, messages):
     mermaid = svg.with_suffix(".mmd").read_text("utf-8")
     name_of = dict(re.findall(r"(?m)^ *participant (\S+) as (.*)$", mermaid))
     arrows = re.findall(r"(?m)^ *(\S+) (--?)(>>|x) (\S+) :", mermaid)
-    drawn = Counter((name_of[a], name_of[b], line == "--", end == "x") for a, line, end, b in arrows)
+    drawn = Counter(
+        (name_of[a], name_of[b], line == "--", end == "x") for a, line, end, b in arrows
+    )
     if set(messages.nodes) <= set(name_of.values()):  # else nodes share columns
         yield from (f"Mermaid lacks the arrow {x}" for x in wanted - drawn)
     for _, sentence, row in rows_of(svg):

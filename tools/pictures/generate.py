@@ -98,6 +98,12 @@ def drawn(shop: Workshop, scenario: str, output: str, *options: str) -> str:
     return shop.read("out/" + output)
 
 
+def one_file(name: str, shop: Workshop) -> str:
+    shop.write("x.scenario", example(name))
+    shop.wavetank("render", "x.scenario", "-o", "x.svg")
+    return shop.read("x.svg")
+
+
 def figure(name: str, shop: Workshop, page: str = "writing/gallery") -> str:
     """The only picture of a scenario of the gallery, or of another page."""
     text = (ROOT / f"docs/{page}.md").read_text("utf-8")
@@ -275,15 +281,13 @@ IMAGES = [
         lambda shop: drawn(shop, readme_scenario(), "svg/x_2.svg", "--svg"),
     ),
     Image("pictures/readme_debugger.svg", readme_debugger),
+    Image("pictures/story.svg", partial(one_file, "new_server")),
     Image("pictures/three_logs.svg", reached),
     Image("pictures/legend.svg", legend.draw),
     Image(
         "pictures/sequence.svg", lambda shop: drawn(shop, example("split"), "svg/x_3.svg", "--svg")
     ),
-    Image(
-        "pictures/summary.svg",
-        lambda shop: drawn(shop, example("split"), "summary/x.svg", "--summary"),
-    ),
+    Image("pictures/split.svg", partial(one_file, "split")),
     Image("pictures/one_way.svg", lambda shop: drawn(shop, ONE_WAY, "svg/x_1.svg", "--svg")),
     Image("pictures/logs.svg", lambda shop: drawn(shop, example("split"), "logs/x.svg", "--logs")),
     Image(

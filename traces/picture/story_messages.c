@@ -83,7 +83,8 @@ static void say_message(const teller *w)
             continue;
         if (is_reason && label.at[i - 1].look == LOOK_DIM && i == FIRST_REMARK)
             end_with(w, ":");
-        if (i > FIRST_REMARK && !is_reason && w->row->words.at[w->row->words.n - 1].look == LOOK_DIM)
+        if (i > FIRST_REMARK && !is_reason &&
+            w->row->words.at[w->row->words.n - 1].look == LOOK_DIM)
             end_with(w, ",");
         say(w, i == NAME ? LOOK_STRONG : label.at[i].look, label.at[i].text);
     }

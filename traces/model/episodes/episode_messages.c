@@ -229,7 +229,8 @@ static bool can_share(const episode_survey *s, const trace_episode_message *mess
     /* A late message has words of its own, and a request has its receiver's reaction. */
     const trace_episode_message own = facts_of(s, e);
     const bool is_plain = !is_tampered_with(s, first) && !is_tampered_with(s, e) &&
-                          !message->outlasted && !own.outlasted && !message->is_late && !own.is_late;
+                          !message->outlasted && !own.outlasted && !message->is_late &&
+                          !own.is_late;
     return is_plain && m->reply && message->is_reason_told == own.is_reason_told &&
            sim_equals(trace_or_empty(first->as->message.ignored),
                       trace_or_empty(e->as->message.ignored));
@@ -325,7 +326,8 @@ static void note_event(episode_survey *s, const trace_event *e)
     if (e->kind == SIM_EVENT_TERM || steps_down)
         survey->nodes[e->node_id].outdated = e;
     const bool is_write = e->kind == SIM_EVENT_DISK && e->as->disk.write;
-    if (is_write || e->kind == SIM_EVENT_SNAPSHOT || e->delta->changed & ~(uint32_t)SIM_STATE_LEADER)
+    if (is_write || e->kind == SIM_EVENT_SNAPSHOT ||
+        e->delta->changed & ~(uint32_t)SIM_STATE_LEADER)
         episode_note_effect(s, trace_delivery_behind(s->t, e));
 }
 

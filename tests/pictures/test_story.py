@@ -1,0 +1,189 @@
+"""One file shows the story of a run whose messages need more than a page."""
+
+import re
+from pathlib import Path
+
+import pytest
+from harness import ROOT
+from summary_claims import sentences_of
+
+LONG = Path(ROOT, "docs/examples/new_server.scenario").read_text("utf-8")
+SHORT = 'cluster 3\nelect n1\npropose n1 "add 1"\nsettle\n'
+LED = "cluster 3\nelect n1\n"
+ROUTINE = "".join(f'propose leader "add {n}"\nadvance 60ms\nsnapshot leader\n' for n in range(12))
+FOLDED = "routine messages are folded"
+LOSSY_LOAD = """cluster 5
+option pre_vote on
+elect n1
+link n1 n2 n3 n4 n5 <-> n1 n2 n3 n4 n5 loss 20% latency 1ms..60ms
+load "add 1" every 20ms
+repeat 3
+  advance 2s
+  await leader within 9s
+  crash leader
+  advance 2s
+  restart all
+end
+"""
+FROZEN = """scenario "A frozen leader"
+cluster 3
+option check_quorum on
+option lease_reads on
+prepare "A lease"
+  elect n1
+  propose n1 "add 1"
+  settle
+  heartbeat n1
+  settle
+  drift n1 -50%
+figure "It serves a stale read"
+  pause n1
+  await n2 leader or n3 leader within 5s
+  propose leader "add 10" as w
+  await w ok within 1s
+  resume n1
+  note "n1 still trusts its lease"
+  read n1 "get" lease
+  expect violation linearizable
+"""
+
+
+def render(t, text, name, *options):
+    return t.wavetank("render", t.write("a.scenario", text), "-o", name, *options)
+
+
+def height(t, name):
+    return float(re.search(r' height="([\d.]+)"', t.read(name))[1])
+
+
+def story(t, text):
+    render(t, text, "a.svg").expect(0, err="drew the story")
+    return "\n".join(sentences_of(t.path("a.svg")))
+
+
+@pytest.mark.parametrize("ending", ["svg", "mmd", "puml", "txt"])
+def test_every_format_makes_the_same_choice(t, ending):
+    name = f"a.{ending}"
+    result = render(t, LONG, name).expect(0, err="--messages")
+    assert result.err.count("\n") == 1
+    assert FOLDED in t.read(name) and "dropped:" in t.read(name)
+    for text, options in (SHORT, []), (LONG, ["--messages"]):
+        assert not render(t, text, name, *options).expect(0).err
+        assert FOLDED not in t.read(name) and "RequestVote" in t.read(name)
+
+
+def test_the_story_fits_a_page_and_every_message_does_not(t):
+    render(t, LONG, "story.svg", "-q").expect(0, not_err="drew")
+    render(t, LONG, "all.svg", "--messages").expect(0)
+    assert height(t, "story.svg") < 600 < 1200 < height(t, "all.svg")
+
+
+@pytest.mark.parametrize(
+    ("line", "options"),
+    [
+        ('figure "It"\n', []),
+        ("hide RequestVoteReply\n", []),
+        ("", ["--hide", "RequestVoteReply"]),
+        ("", ["--section", "1"]),
+        ("", ["--events", "1..600"]),
+        ("", ["--all"]),
+    ],
+)
+def test_an_authors_choice_keeps_every_message(t, line, options):
+    render(t, LONG.replace("elect n1", line + "elect n1"), "a.svg", *options).expect(0)
+    assert FOLDED not in t.read("a.svg") and height(t, "a.svg") > 1200
+
+
+def test_a_folder_and_a_summary_have_no_story(t):
+    render(t, LONG, "folder/").expect(0, not_err="story")
+    render(t, LONG, "a.txt", "--summary").expect(0, not_err="story")
+    assert FOLDED not in t.read("folder/svg/a_1.svg") + t.read("a.txt")
+    assert "AppendEntries" not in t.read("a.txt")
+    render(t, LONG, "a.svg", "--summary", "--messages").expect(2, err="cannot be combined")
+    render(t, LONG, "a.csv", "--messages").expect(2, err="only to pictures")
+
+
+# In the wanted rows, " ~ " stands for any text.
+@pytest.mark.parametrize(
+    ("lines", "wanted"),
+    [
+        (
+            'propose n1 "add 50"\ndeliver n1 -> n2\nsettle\n',
+            "AppendEntries n1 → n2 T1 +2@1 · n2 appends 2@1",
+        ),
+        (
+            'isolate n1\npropose n1 "add 50"\nelect n2\nheal\nconverge\n',
+            "n1 → n2 n3 T1 +2@1 · lost: cut ~ AppendEntries n2 → n1 T2 +2@2 · n1 steps down",
+        ),
+        (
+            'propose n1 "add 50"\nhold n1 -> n3\ndrop n1 -> n2\nisolate n2\nheal\ncrash n1\n'
+            "elect n2\nrelease n1 -> n3\nsettle\nrestart n1\n",
+            "was held (sent at 235ms, before n1 crashed) · n3 refuses: stale term",
+        ),
+        (
+            'propose n1 "add 50"\ncrash n1\nsettle\nelect n2\nrestart n1\n',
+            "AppendEntries n1 → n2 T1 +2@1 (sent before n1 crashed)",
+        ),
+        ("transfer n1 -> n2\nsettle\n", "TimeoutNow n1 → n2 T1 · n2 campaigns"),
+        (
+            "isolate n3\nadvance 5ms\ncut n1 -> n2\nadvance 60ms\nheal\n",
+            "n3 is cut off\ncut: n1 → n2\n",
+        ),
+    ],
+)
+def test_a_message_that_matters_has_a_row(t, lines, wanted):
+    told = story(t, LED + lines + ROUTINE)
+    assert re.search(".*".join(map(re.escape, wanted.split(" ~ "))), told, re.S), told
+
+
+def test_a_preparation_leaves_one_row_and_a_failure_stands_out(t):
+    text = 'cluster 3\nprepare "Start"\nelect n1\ncrash n3\nsection "Work"\n' + ROUTINE
+    told = story(t, text + 'note "Now n3 is asked"\nexpect n3 leader\n')
+    assert told.startswith("prepared: n1 leads term 1; n3 is down\n") and "Start" not in told
+    assert "Expectation failed: expected n3 leader" in told
+    assert '<rect class="note"' in t.read("a.svg")
+
+
+def test_repeated_messages_under_load_leave_the_story_near_its_summary(t):
+    render(t, LOSSY_LOAD, "story.svg").expect(0)
+    render(t, LOSSY_LOAD, "summary.svg", "--summary").expect(0)
+    assert height(t, "story.svg") < 1.2 * height(t, "summary.svg")
+
+
+@pytest.mark.parametrize(
+    ("text", "medium", "drawn"),
+    [
+        ("cluster 1\nelect n1\n", "slide", "drew every message"),
+        (SHORT, "paper", "drew every message"),
+        (SHORT, "slide", "drew the story"),
+        (LONG, "paper", "drew the story"),
+        ("cluster 7\ntimeout n1\nrepeat 24\ndeliver\nend\n", "slide", "drew the summary"),
+    ],
+)
+def test_a_medium_gets_the_most_detail_that_fits(t, text, medium, drawn):
+    render(t, text, "a.svg", "--for", medium).expect(0, err=drawn)
+
+
+@pytest.mark.parametrize("option", ["--messages", "--all"])
+def test_a_demand_for_every_message_is_never_lowered(t, option):
+    render(t, LONG, "a.svg", "--for", "slide", option).expect(2, err="slides")
+
+
+def test_a_slide_has_no_event_numbers_and_no_familiar_signs(t):
+    render(t, FROZEN, "a.svg", "--for", "slide").expect(0, err="drew the story")
+    words = " ".join(re.findall(r">([^<>]+)<", t.read("a.svg").split("</style>")[1]))
+    assert "n1 still trusts its lease" in words and FOLDED in words
+    assert not re.search(r"event \d|green: leader|T2: term", words)
+
+
+def test_a_report_has_the_story(t):
+    t.wavetank("run", "--report", t.write("a.scenario", LONG + "expect n1 leader\n")).expect(1)
+    (report,) = Path(t.path("out")).rglob("*.md")
+    text = report.read_text("utf-8")
+    assert text.count("```mermaid") == 1 and FOLDED in text and "dropped: InstallSnapshot" in text
+
+
+def test_text_omits_a_preparation_unless_it_is_asked_for(t):
+    scenario = t.write("a.scenario", FROZEN)
+    t.wavetank("render", "--text", scenario).expect(0, not_out="A lease")
+    t.wavetank("render", "--text", "--prepare", scenario).expect(0, out="A lease")
