@@ -17,7 +17,7 @@ def on_etcd(t, text):
     return checked
 
 
-@pytest.mark.parametrize("disk", ["", "disk n3 slow 30ms\n"])
+@pytest.mark.parametrize("disk", ["", "tolerant\ndisk n3 slow 30ms\n"])
 def test_a_write_that_never_arrives_does_not_get_the_entry_of_an_equal_one(t, disk):
     on_etcd(
         t,

@@ -110,7 +110,7 @@ def test_runs_with_and_without_an_error_are_two_findings_of_one_cause(t):
     [(["skips", "points"], "no store 0x..."), (["halts"], "no disk at 0x..., sum 0x1234abcd")],
 )
 def test_an_address_in_a_reason_does_not_make_a_run_unrepeatable(t, variants, shown):
-    t.write("x.scenario", LED + 'disk n1 error write\npropose n1 "add 1"\n')
+    t.write("x.scenario", f'tolerant\n{LED}disk n1 error write\npropose n1 "add 1"\n')
     t.wavetank("run", "--engine", engine(*variants), "x.scenario").expect(0)
     assert shown in t.read("out/json/x.trace.jsonl")
 

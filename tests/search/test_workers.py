@@ -127,6 +127,7 @@ def test_a_hangup_does_not_replace_a_trace_by_an_empty_one(t):
 def test_output_to_a_standard_stream_keeps_what_else_goes_there(t):
     t.write("log", "precious\n")
     run = shlex.join([PROGRAM, *commands(t, program(t, "pass"), 500)["run"]])
+    t.write("a.scenario", "tolerant\n" + t.read("a.scenario"))  # this mock starts no election
     script = f"{run} --engine-log /dev/stderr 2>>log; {run} -q --junit /dev/stdout >both"
     subprocess.run(["sh", "-ec", script], cwd=t.folder, check=True, capture_output=True)
     check(t.read("log").startswith('precious\n> {"call":'), t.read("log")[:99])

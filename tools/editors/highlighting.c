@@ -84,6 +84,8 @@ typedef struct word_list {
 static void add_word(void *self, const char *kind, const char *word)
 {
     word_list *list = self;
+    if (strcmp(word, "latency") == 0 && strcmp(kind, "condition") == 0)
+        return; /* far more often, it is the option */
     sim_text item = sim_text_formatted("|%s|", word);
     if (strstr(list->kinds.at, kind) && !strstr(list->words.at, item.at))
         sim_text_put(&list->words, item.at + 1);
