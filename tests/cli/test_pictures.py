@@ -69,7 +69,7 @@ TOLD = {
     "elections/heartbeat_slower_than_the_timeout_3": ["T4", "elected by", "8 more elections, up to T12: commits 3–12"],
     "bugs/pre_vote_never_learns_1": ["pre-candidate T1", "pre-vote denied", "n1: 42 more × PreVote, refused by n2, no answer from n3"],
     "partitions/flapping_link_2-2": ["2 times more, with different answers (3 … 6): commits 4–7"],
-    "commands/twenty_commands_while_time_flows_2-4": ["client told: 40"],
+    "commands/twenty_commands_while_time_flows_2-3": ["client told: 40"],
     "commands/sessions_expire_by_the_log_1": ["client told: 4", "client told ×6: 6 … 11"],
     "partitions/half_cut_with_pre_vote_alone_1": ["n1: 4 heartbeats, no answer from n2 n3"],
     "log/reply_waits_for_its_own_entry_3": ["ok → n3 cut"],
@@ -234,7 +234,8 @@ def test_png_needs_a_program_that_is_named_when_it_is_missing(t):
     os.chmod(t.path("rsvg-convert"), 0o755)
     r = t.wavetank("render", "--png", "--out", "o", "o/json", env={"PATH": t.folder}).expect(0)
     check(r.out == "o/png/s_1.png\n", r.story())
-    check("o/svg/s_1.svg" in t.read("o/png/s_1.png"), "it did not get the SVG")
+    with open(t.path("o/png/s_1.png"), "rb") as file:
+        check(b"o/svg/s_1.svg" in file.read(), "it did not get the SVG")
 
 
 def test_png_is_drawn_for_the_longest_names(t):
@@ -244,7 +245,8 @@ def test_png_is_drawn_for_the_longest_names(t):
     paths = [t.write(f"{name}.scenario", STORY) for name in names]
     t.wavetank("run", "--png", *paths, env={"PATH": t.folder}).expect(0)
     for name in names:
-        drawn = t.read(f"out/png/{name}_1.png")
+        with open(t.path(f"out/png/{name}_1.png"), encoding="utf-8", errors="replace") as file:
+            drawn = file.read()
         check(f"out/svg/{name}_1.svg" in drawn, drawn)
     check(len(os.listdir(t.path("out/png"))) == 2, os.listdir(t.path("out/png")))
 

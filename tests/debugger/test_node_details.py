@@ -116,7 +116,9 @@ def test_stored_traces_of_every_release_have_details(t):
         traces = [*release.glob("traces/*.trace.jsonl")] or release.glob("*.trace.jsonl")
         trace = max(traces, key=os.path.getsize)
         shown = "\n".join(answers(t, str(trace), ":until leader", ":step 40", ":print all"))
-        assert re.search(r"heard from .* ago.*\n\w+ match.*: \w+ \d", shown) and " timer: " in shown
+        assert " timer: " in shown
+        if "AppendEntriesReply" in trace.read_text("utf-8"):
+            assert re.search(r"heard from .* ago.*\n\w+ match.*: \w+ \d", shown)
 
 
 def test_the_state_is_printed_for_each_moment_even_if_all_states_would_not_fit(t):

@@ -27,7 +27,7 @@ def run(t, script, *options):
 
 def drawn(t, ending, *options):
     """Its words, without line breaks, commas and the lanes of the text."""
-    t.wavetank("render", TRACE, "-o", f"a.{ending}", *options).expect(0)
+    t.wavetank("render", "--messages", TRACE, "-o", f"a.{ending}", *options).expect(0)
     return " ".join(re.sub("[│┃┊░,]", " ", plain_text(Path(t.path(f"a.{ending}")))).split())
 
 

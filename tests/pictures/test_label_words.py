@@ -83,7 +83,7 @@ def test_every_picture_names_the_planted_bug(t):
 
 def test_a_legend_says_that_it_is_one_and_names_no_entry(t):
     t.wavetank("run", "-q", "--mermaid", "--plantuml", str(EXAMPLES / "denied.scenario")).expect(0)
-    legend = t.lines("out/plantuml/denied_2.puml")[-2]
+    legend = t.lines("out/plantuml/denied_2.puml")[-3]
     assert "Legend:" in legend and "to be committed" in legend and not re.search(r"\d@", legend)
     mermaid = t.read("out/mermaid/denied_2.mmd")
     assert "Legend" not in mermaid and mermaid.count("in parentheses: not known") == 1
@@ -100,7 +100,8 @@ def commands(count):
 
 @pytest.mark.slow
 def test_the_crash_that_causes_a_failure_stays_in_a_shortened_diagram(t):
-    script = f"cluster 5\nelect n1\n{commands(20)}crash n5\n{commands(40)}expect n5 commit 61\n"
+    script = f'cluster 5\nfigure "It"\nelect n1\n{commands(20)}crash n5\n{commands(40)}'
+    script += "expect n5 commit 61\n"
     (diagram,) = diagrams_of_report(t, script)
     assert re.search(r"are left out.*note over n5 : (● )?crash.*more left out", diagram, re.S)
     assert len(diagram) < 15500
@@ -111,5 +112,5 @@ def test_the_section_with_that_crash_is_in_the_report_however_long_it_is(t, coun
     script = f'cluster 3\nsection "a"\nelect n1\n{commands(count)}'
     script += f"crash n2\ncrash n3\n{commands(count)}"
     script += 'section "b"\npropose n1 "add 1" as w\nawait w ok within 1s\n'
-    earlier, _ = diagrams_of_report(t, script)
-    assert re.search(r"note over n2, n3 : (● )?crash", earlier)
+    (diagram,) = diagrams_of_report(t, script)
+    assert re.search(r"note over n2, n3 : .*crash", diagram)

@@ -12,7 +12,7 @@ def statements(t, script, title="A story"):
     """The lines after the participants and the style."""
     text = f'cluster 3\npreset elected n1\nfigure "{title}"\n' + script.replace("; ", "\n") + "\n"
     t.wavetank("run", "-q", "--mermaid", t.write("a.scenario", text)).expect(0)
-    return t.read(FILE).partition("autonumber\n")[2].splitlines()
+    return t.read(FILE).partition("autonumber\n")[2].splitlines()[:-1]  # and before the checksum
 
 
 def test_a_write_has_a_title_a_bar_labelled_logs_and_no_legend(t):

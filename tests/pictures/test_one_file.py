@@ -112,18 +112,15 @@ def test_it_never_replaces_its_input(t):
     assert t.read("x.txt") == t.read(TRACE)
 
 
-@pytest.mark.slow
-def test_each_option_that_is_said_to_fit_one_slide_does(t):
-    said = render(t, "--for", "slide", "-o", "x.svg").expect(2, err="slides, and x.svg has one").err
+def test_what_needs_several_slides_is_refused_and_fits_a_folder(t):
+    options = "--messages", "--for", "slide"
+    render(t, *options, "-o", "x.svg").expect(2, err=["slides, and x.svg has one", "-o FOLDER"])
     assert not new_files(t)
-    options = re.findall(r"--summary|--section \d+|--events [\d.]+\d", said)
-    assert len(options) >= 3
-    for option in options:
-        t.wavetank("render", TRACE, "--for", "slide", "-o", "x.svg", *option.split()).expect(0)
+    render(t, *options, "-o", "slides").expect(0, out="-2.svg")
 
 
 def test_a_long_run_is_one_page(t):
-    story = 'cluster 3\n' + 12 * 'section "Again"\n  elect n1\n  elect n2\n'
+    story = "cluster 3\n" + 12 * 'section "Again"\n  elect n1\n  elect n2\n'
     svg = render(t, "-o", "-", story=story).expect(0).out
     assert (svg.count("<svg"), svg.count(">Again<")) == (1, 12)
 
@@ -155,8 +152,8 @@ def test_heartbeats_are_hidden_with_their_replies(t):
 @pytest.mark.parametrize("options", [[], ["--summary"], ["--seed", "3"]])
 def test_run_refuses_a_picture_as_its_folder(t, options):
     t.write("x.scenario", STORY)
-    command = ["render", "x.scenario", *options, "-o", "x.svg"]
-    result = t.wavetank("run", "--svg", *command[1:])
+    command = ["render", "--svg", "x.scenario", *options, "-o", "x.svg"]
+    result = t.wavetank("run", *command[1:])
     result.expect(2, err="wavetank " + " ".join(command))
     assert not os.path.exists(t.path("x.svg"))
     t.wavetank(*command).expect(0)

@@ -76,7 +76,8 @@ def test_all_sections_and_formats_and_the_page_have_one_order(t: Case) -> None:
     page = data_of(t.read("out/html/a.html"))["documents"][0]
     for picture in page["pictures"]:
         assert " ".join(re.findall(r'class="n"[^>]*>(n\d)', picture)) == order
-    assert page["mermaid"]["2"] == t.read("out/mermaid/a_2.mmd") and len(page["pictures"]) > 1
+    assert page["mermaid"]["2"].splitlines() == t.lines("out/mermaid/a_2.mmd")[:-1]
+    assert len(page["pictures"]) > 1
 
 
 @pytest.mark.parametrize(

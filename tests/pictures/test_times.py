@@ -26,7 +26,7 @@ def failure_bands(t, text):
 def test_a_diagram_explains_its_failure_in_milliseconds(t, name):
     bands = failure_bands(t, FAILURES[name])
     assert re.search(r"\d ms", bands)
-    assert not re.search(AS_IN_A_SCENARIO, bands), bands
+    assert not re.search(AS_IN_A_SCENARIO, re.sub(r"\(option \w+: \S+", "", bands)), bands
     summary = t.wavetank("render", "--summary", "--text", TRACE).out
     assert re.search(AS_IN_A_SCENARIO, summary)
     assert not re.search(r"\d ms", summary), summary

@@ -114,7 +114,7 @@ def test_the_section_of_a_cause_is_drawn_too(t):
             "timeout n3\nsettle only n2 n3\n")  # fmt: skip
     text = report_of(t, "x.scenario", "--bug", "vote_twice")
     diagrams = blocks(text, "mermaid")
-    check(len(diagrams) == 2 and "First" in diagrams[0] and "Violated" in diagrams[1], text)
+    check(len(diagrams) == 1 and "First" in diagrams[0] and "Violated" in diagrams[0], text)
 
 
 def test_includes_and_options_are_in_the_report(t):
@@ -257,11 +257,14 @@ def test_folders_stay_only_to_keep_two_reports_apart(t):
         check(found == wanted, (paths, found))
 
 
-@pytest.mark.parametrize("commands", [
-    'for k in a b; propose n1 "put /config/$k 1"; end; settle; expect n2 leader',
-    'for d in a tmp; propose n1 "put /$d/x /$d/y/z"; end; settle; expect n1 state "nothing"',
-    'propose n1 "put /a/x 1"; propose n1 "put /b/x 2"; settle; expect n1 state "nothing"',
-])
+@pytest.mark.parametrize(
+    "commands",
+    [
+        'for k in a b; propose n1 "put /config/$k 1"; end; settle; expect n2 leader',
+        'for d in a tmp; propose n1 "put /$d/x /$d/y/z"; end; settle; expect n1 state "nothing"',
+        'propose n1 "put /a/x 1"; propose n1 "put /b/x 2"; settle; expect n1 state "nothing"',
+    ],
+)
 def test_keys_that_look_like_paths_stay(t, commands):
     script = "cluster 3; app kv; elect n1  # see /srv/anna/notes; " + commands
     text = report_of(t, t.write("x.scenario", script.replace("; ", "\n") + "\n"))
@@ -277,8 +280,13 @@ def test_no_folder_stays_wherever_a_note_is_wrapped(t):
     t.write("x.scenario", "cluster 3\ntimeout n1\n")
     for length in range(1, 80, 9):
         path = t.path(t.write(f"{'p' * length}/private folder (2)/log.py", ""))
-        text = report_of(t, "x.scenario", "--engine", shlex.join([sys.executable, "-S", engine]),
-                         env={"WHERE": path})
+        text = report_of(
+            t,
+            "x.scenario",
+            "--engine",
+            shlex.join([sys.executable, "-S", engine]),
+            env={"WHERE": path},
+        )
         assert "…/log.py" in blocks(text, "mermaid")[0], text
         assert not re.search(r"private|folder|\(2\)", text), text
 

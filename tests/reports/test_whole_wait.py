@@ -89,7 +89,7 @@ def test_a_loss_that_is_never_repaired_is_found_behind_many_heartbeats(t):
     check("The AppendEntriesReply in which n2 acknowledged it was dropped (line 6)" in text, text)
     check("No acknowledgment" not in text and "unknown" not in text, text)
     report = t.read("out/report/x.md")
-    messages = next(x for x in report.split("\n## ") if x.startswith("Messages of section"))
+    messages = next(x for x in report.split("\n## ") if x.startswith("Messages"))
     check(re.search(r"(?s)Loss.*lost: dropped", messages), report)
     for script, line in (
         (f"cluster 3; {write}; drop n1 -> n2; await n2 last 2 within 3s", 4),

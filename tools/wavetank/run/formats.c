@@ -1,5 +1,6 @@
 /* formats.c - see formats.h. */
 #include "tools/wavetank/run/formats.h"
+#include "sim/base/compare.h"
 #include "tools/wavetank/io/plantuml.h"
 #include "tools/wavetank/io/png.h"
 #include "tools/wavetank/page/page.h"
@@ -156,9 +157,30 @@ void formats_warn_of_length(const outputs_export *is, const char *what, const si
                     what, limit->characters, limit->reader);
 }
 
+static size_t times_in(const char *text, const char *part)
+{
+    size_t n = 0;
+    for (; (text = strstr(text, part)); text++)
+        n++;
+    return n;
+}
+
+/* Only PlantUML knows the size, so this is an upper bound, in pixels, of the longer side. */
+static size_t plantuml_size_max(const char *text)
+{
+    enum { FRAME = 200, STATEMENT = 45, FURTHER_LINE = 17, COLUMN = 400 };
+    const char *body = strstr(text, "\nparticipant ");
+    if (!body)
+        return 0;
+    return sim_max(COLUMN * times_in(body, "\nparticipant "),
+                   FRAME + (STATEMENT * times_in(body, "\n")) +
+                       (FURTHER_LINE * times_in(body, "\\n")));
+}
+
 void formats_prevent_cut(const outputs_export *is, sim_text *drawn)
 {
-    if (!is->limit || !is->limit->scaled_to || !drawn->len)
+    if (!is->limit || !is->limit->scaled_to || !drawn->len ||
+        plantuml_size_max(drawn->at) <= is->limit->scaled_to)
         return;
     const int first_line = (int)strcspn(drawn->at, "\n");
     const uint32_t pixels = is->limit->scaled_to;
