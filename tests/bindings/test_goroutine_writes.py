@@ -137,7 +137,7 @@ def test_what_an_adapter_turns_off_is_not_judged(t, engine):
     search = ("fuzz", "--jobs", "1", "--seeds", "1..1", "--engine", engine)
     words = ["storage errors", "messages during a write"]
     t.wavetank(*search, env={"HABIT": "instant"}).expect(0, out=words)
-    t.wavetank(*search, env={"HABIT": "plain"}).expect(0, not_out=words)
+    t.wavetank(*search, env={"HABIT": "plain"}).expect(0, not_out=words[1])
 
 
 @pytest.mark.long

@@ -12,7 +12,8 @@ ELECTION, REPLICATION = "raft/election.go", "raft/replication.go"
 CORRECT = ("parallel", "groups", "refuses", "exits", "instant", "queues", "supervised")
 BUGS = ("early_vote", "early_ack", "counts_unsaved", "ignored_error", "stale_last_index",
         "asserts_later")  # fmt: skip
-FILES = {"raft/habits.go": """package raft
+FILES = {
+    "raft/habits.go": """package raft
 
 import (
     "os"
@@ -161,7 +162,8 @@ func (r *Raft) saveReceived(first uint64, entries []Entry) (isSaved bool) {
     r.stored.Log = append(r.stored.Log[:kept], entries...)
     return true
 }
-"""}
+"""
+}
 EDITS = [
     (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\twriter\n"),
     (RAFT, "\tr.commitUpTo(stored.Snapshot.Index)\n",
@@ -179,7 +181,7 @@ EDITS = [
     (REPLICATION, "r.saveEntries(r.lastIndex()+1, []Entry{{r.stored.Term, command}})",
      "r.saveOwn(Entry{r.stored.Term, command})"),
     (REPLICATION, "[]uint64{r.lastIndex()}", "[]uint64{r.ownCopy()}"),
-    (MAIN, "BlockingWrites: true, StorageErrors: true,",
+    (MAIN, "BlockingWrites: true,",
      'Cannot: map[string][]string{"instant": {"blocking_writes", "storage_errors"}}[raft.Habit],\n'
      'Can: []string{"answers"},'),
     # A client is answered when its command is applied, or another entry with its index.

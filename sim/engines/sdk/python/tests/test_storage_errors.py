@@ -1,6 +1,7 @@
 """Errors of the store, and which exceptions stop only their node."""
 
 import asyncio
+import functools
 
 import pytest
 import wavetank
@@ -8,6 +9,11 @@ import wavetank.aio
 
 ONE = {"storage_errors": {"writes": 1, "reads": 0}}
 FAILED = {"do": "storage_error", "op": "write", "what": "append"}
+
+
+@pytest.fixture
+def simulate(simulate):
+    return functools.partial(simulate, can=("storage_errors",))
 
 
 class Plain(wavetank.Server):
