@@ -74,7 +74,8 @@ def text_of(name, act):
                          for rest in [line.partition(words[0])[2]]
                          if line.startswith(words[0]))
     crashed = "restart n1" if "crash n1" in act or name == "disk_failed" else ""
-    return (f"cluster 3\nspare n4\nlearner n5\n{SET_UP.get(name, '')}preset elected n1\n{act}\n"
+    return ("tolerant\n"  # GOES_ON repairs more than is broken
+            f"cluster 3\nspare n4\nlearner n5\n{SET_UP.get(name, '')}preset elected n1\n{act}\n"
             f"expect it refused {name}\n"
             + GOES_ON.format(restart=crashed, release=lines("release", "hold n")
                              .replace("release ", "release n")))

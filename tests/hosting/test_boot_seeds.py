@@ -22,6 +22,7 @@ RESTART = "crash n1\nrestart n1\n"
 
 def seeds(t, text):
     """Returns the seeds of a run's boots, in order. The log has the run twice."""
+    text = "tolerant\n" + text  # this engine starts no election
     t.wavetank("run", *ENGINE, "--engine-log", "log", t.scenario("x.scenario", text)).expect(0)
     found = [json.loads(line[2:])["seed"] for line in t.lines("log") if '"start"' in line]
     return found[: len(found) // 2]

@@ -269,7 +269,7 @@ def test_entries_that_are_appended_again_after_a_snapshot_never_leave_the_disk(t
     install = {"do": "install", "last": "1@1", "members": members("n1 n2 n3")}
     for kept in ([append(2, *log[1:])], [append(2, noop(1)), append(3, noop(1), noop(1))]):
         restart = ["crash n2", "restart n2", "expect n2 snapshot 1@1 and n2 durable at least 3"]
-        play(t, [*steps, step("n2", install, *kept, commit=1), *restart]).expect(0)
+        play(t, ["tolerant", *steps, step("n2", install, *kept, commit=1), *restart]).expect(0)
     play(t, [*steps, step("n2", install, append(2, noop(1)), commit=1)]).expect(
         1, out="after n2 discarded it, entry 3@1 is durable only on n1"
     )

@@ -276,8 +276,13 @@ IN_PYTHON = {
     ),
 }
 
-FAST_IN_PYTHON = ["append too high", "described prev", "to its sender", "crash in the first boot",
-                  "no-op of a later term"]
+FAST_IN_PYTHON = [
+    "append too high",
+    "described prev",
+    "to its sender",
+    "crash in the first boot",
+    "no-op of a later term",
+]
 
 
 def expect_contradiction(t, engine, says, place):
@@ -463,7 +468,7 @@ def test_a_wrong_trial_can_be_replayed(t):
 @pytest.mark.slow
 def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
     done = t.wavetank("check", "--engine", c_engine(t, ("raft_elect(s->raft);", ";"))).expect(1)
-    replay_of(t, done).expect(0, out="timeout n1")
+    replay_of(t, done).expect(1, out=["timeout n1", "n1 started no election"])
 
 
 @pytest.mark.slow

@@ -35,7 +35,7 @@ def test_a_promotion_that_adds_a_stopped_node_again_is_not_applicable(t):
             step("n1", commit=2),
             step("n1", *actions, command="promote n2", **answer),
         ]
-        return play(t, steps, stops_when_removed=True, can=["change", "learners"])
+        return play(t, ["tolerant", *steps], stops_when_removed=True, can=["change", "learners"])
 
     added = promote(append(3, config(1, "n1 n2")), voters="n1 n2")
     added.expect(0, out="cannot add a node again after its removal")

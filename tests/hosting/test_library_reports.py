@@ -160,7 +160,7 @@ FORBIDDEN = [
         "assertion_fails",
         [on("n2", always("log has 2 ends", detail="3 > 2"))],
         [
-            'error: Invariant \"assertion\" violated: "log has 2 ends"',
+            'error: Invariant "assertion" violated: "log has 2 ends"',
             'The assertion "log has 2 ends", in the library or its adapter, fails on n2',
             'the library or its adapter asserts "log has 2 ends"',
             "assertion (the library or its adapter)",
@@ -178,7 +178,7 @@ def events(t):
 @pytest.mark.slow
 def test_what_a_library_may_do_passes(t):
     for name, steps in ALLOWED.items():
-        result = play(t, STORED + steps, can=CAN)
+        result = play(t, ["tolerant", *STORED, *steps], can=CAN)
         check(result.code == 0 and "1 passed" in result.out, (name, result.out))
 
 

@@ -83,7 +83,7 @@ def test_a_request_replaces_or_cancels_the_earlier_one(t):
     second = 10**9  # each timeout moves the clock by so much
     steps = [wake(at=2 * second + 1), wake(at=2 * second + 7), "advance 1ms"]
     steps += [wake(at=4 * second + 1), wake(stop=True), "advance 1ms", wake(at=2**63 - 1)]
-    play(t, ["cluster 1", *steps, "advance 1ms"], "--engine-log", "log").expect(0)
+    play(t, ["cluster 1", "tolerant", *steps, "advance 1ms"], "--engine-log", "log").expect(0)
     check({call["now"] for call in calls(t, "wake")} == {2 * second + 7}, t.read("log"))
     play(t, ["cluster 1", wake()]).expect(1, out="asks to 'wake' without 'at' or 'stop'")
 
@@ -195,7 +195,7 @@ def test_an_installed_snapshot_can_keep_the_entries_after_it(t):
     for keeps_log, wanted in ((True, ["b"]), (False, [])):
         install = {"do": "install", "last": "1@1", "members": members("n1"), "keeps_log": keeps_log}
         steps = ["spare n2", *taken, step("n2", install, commit=1), "crash n2", "restart n2"]
-        play(t, ["cluster 2", *steps], "--engine-log", "log").expect(0, out="1 passed")
+        play(t, ["cluster 2", "tolerant", *steps], "--engine-log", "log").expect(0, out="1 passed")
         check(extras(calls(t, "start")[-1]["disk"])[1] == wanted, t.read("log"))
 
 
