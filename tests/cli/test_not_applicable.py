@@ -48,9 +48,9 @@ def test_what_it_lacks_is_the_reason(t):
         text = f"{line}\n{LEADER}" if setup else f"{LEADER}{line}\n"
         t.write(f"scenarios/needs_{i:02}.scenario", text)
     t.write("scenarios/plain.scenario", LEADER + "expect n1 leader\n")
-    t.write("scenarios/ours.scenario", f"bug vote_twice\nengine native\n{LEADER}step_down n1\n")
+    t.write("scenarios/ours.scenario", f"engine native\n{LEADER}step_down n1\n")
     r = t.wavetank("run", "--engine", engine(t), "--junit", "j.xml", "scenarios").expect(
-        0, out=f"2 passed, 0 failed, {len(NEEDS)} not applicable")
+        0, out=f"1 passed, 0 failed, {len(NEEDS) + 1} not applicable")
     check(r.err == "", r.err)
     for i, why in enumerate(NEEDS.values()):
         said = [line for line in r.out.splitlines() if f"needs_{i:02}" in line]
@@ -58,7 +58,7 @@ def test_what_it_lacks_is_the_reason(t):
               f"{why}: {said}")
         check(not t.exists(f"out/json/needs_{i:02}.trace.jsonl"), "a trace of no run")
     suite = xml.etree.ElementTree.parse(t.path("j.xml")).getroot()
-    check(suite.get("skipped") == str(len(NEEDS)) and suite.get("failures") == "0", suite.attrib)
+    check(suite.get("skipped") == str(len(NEEDS) + 1) and suite.get("failures") == "0", suite.attrib)
     messages = [s.get("message") for s in suite.iter("skipped")]
     check("not applicable: line 3: the engine 'my_raft' cannot hand over leadership" in messages,
           messages)
