@@ -168,7 +168,7 @@ static size_t times_in(const char *text, const char *part)
 /* Only PlantUML knows the size, so this is an upper bound, in pixels, of the longer side. */
 static size_t plantuml_size_max(const char *text)
 {
-    enum { FRAME = 200, STATEMENT = 45, FURTHER_LINE = 17, COLUMN = 400 };
+    enum { FRAME = 200, STATEMENT = 38, FURTHER_LINE = 17, COLUMN = 400 };
     const char *body = strstr(text, "\nparticipant ");
     if (!body)
         return 0;
