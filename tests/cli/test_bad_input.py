@@ -264,7 +264,8 @@ def test_an_output_folder_that_cannot_be_written(t):
     t.write("scenarios/a.scenario", PASSING)
     t.write("scenarios/b.scenario", PASSING)
     t.write("a_file", "x")
-    r = t.wavetank("run", "--jobs", "1", "--out", "a_file", "scenarios").expect(
+    t.wavetank("run", "--out", "a_file", "scenarios").expect(2, err="-o takes a folder")
+    r = t.wavetank("run", "--jobs", "1", "--out", "a_file/out", "scenarios").expect(
         4, err="cannot make the folder a_file", out="1 not run")
     check(t.read("a_file") == "x", "the file was harmed")
     check(r.err.count("cannot") == 1, "told once")
@@ -585,7 +586,7 @@ def is_tame(text):
 
 def test_no_text_of_a_trace_moves_the_terminal(t):
     t.write("scenarios/a.scenario", 'scenario "TITLE"\ncluster 3\nsection "SECTION"\n'
-            '  note "NOTE"\n  propose n1 "add 1" as first\n')
+            '  note "NOTE"\n  propose n1 "add 1" as first\n  expect first refused\n')
     t.wavetank("run", "--quiet", "scenarios")
     text = t.read("out/json/a.trace.jsonl").replace("\\n", "\\n# ")
     for word in ("TITLE", "SECTION", "NOTE", "first", "a.scenario"):

@@ -226,8 +226,8 @@ def test_a_built_in_feature_appears_only_if_it_is_named(t):
     for out, source in (("o", ["scenarios"]), ("p", ["--from", "out/json"])):
         call(t, "docs", "--out", out, *source).expect(0)
         matrix = t.read(f"{out}/rst/matrix.rst")
-        assert re.findall(r'^   ":doc:`(\w+)', matrix, re.M) == ["leader_isolation", "blip"]
-        assert matrix.count("csv-table") == 2
+        assert re.findall(r"^   \* - :doc:`(\w+)", matrix, re.M) == ["leader_isolation", "blip"]
+        assert matrix.count("list-table") == 2
     project(t, "# Ours\n\nText.\n", BUILT_IN[:-1])
     call(t, "run", "scenarios").expect(2, err=f"did you mean '{BUILT_IN}'")
 

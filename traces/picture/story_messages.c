@@ -4,6 +4,7 @@
  *     type          ends    as in the full diagram, and why it is late   what its receiver does
  */
 #include "sim/base/compare.h"
+#include "traces/model/phrases.h"
 #include "traces/picture/diagram.h"
 #include "traces/picture/summary_teller.h"
 #include "traces/text/fates.h"
@@ -52,8 +53,9 @@ static void say_lateness(const teller *w)
     const bool is_late = told->is_late;
     if (told->ends_n > 1 || !(is_late || told->outlasted))
         return;
-    const char *time = is_late ? diagram_time(w->s, send) : NULL;
-    const char *words = time ? JOIN(w, " at ", time) : "";
+    const bool has_time = is_late && !w->s->t->imported; /* a log's clock starts anywhere */
+    const char *words =
+        has_time ? JOIN(w, " at ", trace_duration(send->at_us / 1000 * 1000).text) : "";
     if (is_late && told->is_on_slow_link)
         words = JOIN(w, words, " on a slow link");
     if (told->outlasted)

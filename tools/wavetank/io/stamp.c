@@ -93,12 +93,28 @@ static char *find_last(const sim_text *bytes, const char *wanted)
     return NULL;
 }
 
+/* Stored reports of a45fecb end with another comment, whose checksum covers all before it. */
+static stamp_state check_stored_report(const sim_text *bytes)
+{
+    static const char words[] =
+        "<!-- Once you edit this file, wavetank will not replace it. Checksum: ";
+    const char *comment = find_last(bytes, words);
+    if (!comment)
+        return STAMP_NONE;
+    sim_text right =
+        sim_text_formatted("%s%016" PRIx64 " -->\n", words,
+                           sim_hash_bytes(0, bytes->at, (size_t)(comment - bytes->at)));
+    const bool holds = strcmp(comment, right.at) == 0;
+    sim_text_free(&right);
+    return holds ? STAMP_OF_COPY : STAMP_BROKEN;
+}
+
 stamp_state stamp_check(const char *path, const sim_text *bytes)
 {
     const stamp_format *format = format_of(path);
     const char *words = format ? find_last(bytes, WORDS) : NULL;
     if (!words)
-        return STAMP_NONE;
+        return files_ends_in(path, ".md") ? check_stored_report(bytes) : STAMP_NONE;
     const char *found = words + strlen(WORDS);
     if ((size_t)(bytes->at + bytes->len - found) < unhashed_bytes(format))
         return STAMP_BROKEN;
