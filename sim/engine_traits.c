@@ -99,6 +99,7 @@ const sim_trait sim_traits[] = {
     {"syncs", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_SYNCS)},
     {"folder_syncs", SIM_TRAIT_CAPABILITY, CAN(SIM_CAN_FOLDER_SYNCS)},
     {"calls", SIM_TRAIT_CAPABILITY, FUNCTION(call_failed)},
+    {"status", SIM_TRAIT_CAPABILITY, FUNCTION(status)},
     {0},
 };
 

@@ -359,7 +359,8 @@ static bool ends_message_condition(const lexer *x, const char *after)
 static bool starts_id(const lexer *x)
 {
     static const char *const takers[] = {"deliver", "drop", "duplicate", "delay",
-                                         "corrupt", "hold", "release",   "reorder"};
+                                         "corrupt", "hold", "release",   "reorder",
+                                         "ignore",  "refuse"};
     const char *s = x->s + 1;
     while (s < x->end && *s >= '0' && *s <= '9')
         s++;

@@ -185,6 +185,8 @@ bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **o
     sim_forged_field fields[32];
     uint32_t used = 0;
     while (!lang_at_end(p) && !lang_next_is_count(p)) {
+        if (lang_peek(p)->quoted && p->at + 1 == p->n && !strcmp(p->command->name, "inject"))
+            break; /* its reason */
         const lang_token *name = lang_take(p);
         if (!type)
             return lang_mistake(p, name,

@@ -171,7 +171,8 @@ static void observe_message(search_outliner *w, const sim_event *e)
             add_step(w, false, PARTS("settle"));
         else if (w->in_command && w->verb != SIM_VERB_BUSY)
             note_overtaking(w, e->as.message.id);
-    } else if (e->kind == SIM_EVENT_SEND && e->as.message.forged) {
+    } else if (e->kind == SIM_EVENT_SEND && e->as.message.forged &&
+               e->as.message.scripted != SIM_SCRIPTED_REFUSE) {
         add_message_fault(w, CONTEXT_INJECTION, m, " is injected");
     } else if (e->kind == SIM_EVENT_DROP && e->as.message.drop != SIM_DROP_CUT &&
                e->as.message.drop != SIM_DROP_CRASHED) {

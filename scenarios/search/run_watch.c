@@ -67,7 +67,8 @@ static bool loses_durable_data(const sim_event *e)
 
 static search_excuse excuse_of(const sim *t, const sim_event *e)
 {
-    if (e->kind == SIM_EVENT_SEND && e->as.message.forged)
+    if (e->kind == SIM_EVENT_SEND && e->as.message.forged &&
+        e->as.message.scripted != SIM_SCRIPTED_REFUSE)
         return is_legal_heartbeat(t, e->as.message.message) ? EXCUSE_NONE : EXCUSE_FORGERY;
     if (e->kind != SIM_EVENT_COMMAND)
         return loses_durable_data(e) ? EXCUSE_DISK : EXCUSE_NONE;
@@ -123,7 +124,7 @@ static bool has_forgotten_lease(const search_watch *watch, const sim_event *vote
 static void follow_node(search_watch *watch, const sim_event *e)
 {
     search_node_history *node = &watch->nodes[e->node];
-    if (e->kind == SIM_EVENT_DELIVER) {
+    if (e->kind == SIM_EVENT_DELIVER && !e->as.message.scripted) {
         const sim_id sender = e->as.message.message->from;
         node->heard_since_read |= sim_one(sender);
         if (sim_view_of(watch->cluster, sender)->role == SIM_LEADER) {

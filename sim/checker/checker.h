@@ -165,8 +165,9 @@ SIM_INLINE bool sim_check_event(sim_check *c, const sim_event *n)
         if (!n->as.message.forged)
             return sim_check_claim(c, n->seq, n->node, n->as.message.message->to,
                                    n->as.message.message->term, n->as.message.claim);
-        sim_check_forged(c, n->as.message.message->to, n->as.message.message->term,
-                         n->as.message.claim);
+        if (n->as.message.scripted != SIM_SCRIPTED_REFUSE) /* a no misleads nobody */
+            sim_check_forged(c, n->as.message.message->to, n->as.message.message->term,
+                             n->as.message.claim);
         return true;
     case SIM_EVENT_DELIVER:
         sim_check_heard(c, n->as.message.message->from, n->cause ? n->cause : n->seq);

@@ -109,6 +109,8 @@ static void fold_network(hasher *h)
         sim_fold(&h->hash, w->held_types[type] + 1, t->nodes);
     for (const sim_content_hold *held = w->content_holds; held; held = held->next)
         sim_fold(&h->hash, held->links + 1, t->nodes);
+    if (w->reactions)
+        SIM_FOLD(&h->hash, sim_reactions_fingerprint(t));
     fold_link_qualities(h);
 }
 

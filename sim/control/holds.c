@@ -131,8 +131,11 @@ static bool fail_unchanged_hold(const sim *t, const sim_filter *f, bool both, bo
         sim_text_format(&what, "#%" PRIu64 " ", f->id);
     sim_fail(error, "%sis %s", what.at, hold ? "held already" : "not held");
     if (f->type || f->id)
-        sim_hint(error,
-                 "'release' takes the filter of its 'hold'; 'show queue' lists what waits");
+        sim_hint(
+            error,
+            t->network.reactions
+                ? "'release' takes the filter of its 'hold', 'ignore' or 'refuse'"
+                : "'release' takes the filter of its 'hold'; 'show queue' lists what waits");
     sim_text_free(&what);
     return false;
 }
@@ -143,11 +146,18 @@ static bool change_hold(sim *t, const sim_filter *f, bool both, bool hold, sim_e
 {
     assert((!f->from && !f->to) ||
            (sim_is_node(t, f->from) && sim_is_node(t, f->to) && f->from != f->to));
-    if (!sim_may_move(t, error) || (f->id && !sim_find_message(t, f, error)))
+    if (!sim_may_move(t, error))
+        return false;
+    const sim_filter back = {f->to, f->from, f->type, f->id};
+    bool ends_reaction = false;
+    if (!hold)
+        ends_reaction = sim_reactions_end(t, f);
+    if (!hold && both)
+        ends_reaction |= sim_reactions_end(t, &back);
+    if (f->id && !ends_reaction && !sim_find_message(t, f, error))
         return false;
     if (f->type || f->id)
         allocate_held_types(t);
-    const sim_filter back = {f->to, f->from, f->type, f->id};
     bool changed = false;
     if (!f->id) {
         changed = set_hold_rule(t, f, hold);
@@ -164,7 +174,7 @@ static bool change_hold(sim *t, const sim_filter *f, bool both, bool hold, sim_e
             (both && sim_selects(t, &back, it->id, it->message)))
             changed |= set_hold_bits(t, it, bits, hold);
     }
-    return changed || fail_unchanged_hold(t, f, both, hold, error);
+    return changed || ends_reaction || fail_unchanged_hold(t, f, both, hold, error);
 }
 
 bool sim_hold_messages(sim *t, const sim_filter *f, bool both, sim_error *error)

@@ -2,6 +2,7 @@
 #include "sim/base/ring.h"
 #include "sim/checker/checker.h"
 #include "sim/node/node.h"
+#include "sim/node_status.h"
 #include "sim/outstanding.h"
 #include "sim/progress.h"
 
@@ -298,6 +299,16 @@ bool sim_selects(const sim *t, const sim_filter *f, uint64_t id, const sim_messa
     return sim_matches(&(sim_filter){.from = f->from, .to = f->to, .id = f->id}, id, m) &&
            (!f->type || (sim_message_selects(t->engine, f->type - 1, m->type) &&
                          (!content || content->matches(t->network.content_self, content, m))));
+}
+
+void sim_node_status_of(const sim *t, sim_id node, sim_node_status *out)
+{
+    const sim_node *n = sim_node_at(t, node);
+    const sim_engine *engine = t->engine;
+    out->text[0] = '\0';
+    if (n->lifecycle != SIM_CRASHED && n->engine && engine->status)
+        engine->status(n->engine, out->text, sizeof out->text);
+    out->text[sizeof out->text - 1] = '\0';
 }
 
 bool sim_reachable(const sim *t, sim_id from, sim_id to)

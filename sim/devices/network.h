@@ -75,6 +75,7 @@ typedef struct sim_network {
     sim_content_hold *content_holds;
     const sim_content *content; /* these two: see sim_select_content() */
     void *content_self;
+    struct sim_reaction_rule *reactions; /* a list, oldest first; see node/reactions.c */
 } sim_network;
 
 void sim_network_init(sim_network *w, sim_pool *pool);

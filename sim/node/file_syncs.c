@@ -89,7 +89,7 @@ void sim_files_send(sim *t, sim_node *n, const sim_action *a, uint64_t cause)
     if (a->index > n->disk.done)
         SIM_RING_PUSH(t->pool, &n->outbox, ((sim_waiting){a->message, a->index}));
     else
-        sim_send(t, a->message, cause, false);
+        sim_send(t, a->message, cause);
 }
 
 static void submit_syncs(sim *t, sim_node *n, uint64_t cause)

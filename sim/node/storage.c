@@ -129,7 +129,7 @@ void sim_storage_release_messages(sim *t, sim_node *n, uint64_t cause)
         if (w.write > n->disk.done)
             break;
         r->first++;
-        sim_send(t, w.message, cause, false);
+        sim_send(t, w.message, cause);
     }
 }
 

@@ -74,6 +74,7 @@ def series_of(c, node):
         e["seq"]
         for e in c.find("deliver", node, type=LOG_REQUESTS)
         if run.sends[e["id"]].get("term", 0) >= run.state(node, e["seq"] - 1).term
+        and "scripted" not in e
     ]
     since = max(
         [
@@ -227,7 +228,8 @@ def first_timeout(c):
 
 
 def contacts(c, node, leader, until):
-    return c.run.find("deliver", node, until=until, type=LOG_REQUESTS, sender=leader)
+    arrived = c.run.find("deliver", node, until=until, type=LOG_REQUESTS, sender=leader)
+    return [e for e in arrived if "scripted" not in e]
 
 
 @reason("had last heard", r", <t> after it had last (heard|followed) <n>")

@@ -553,6 +553,29 @@ def refuses(c, peers, verb, kind, stated, is_unknown, guards, removed, compared,
     return each_peer(c, peers, kind, holds, lambda s: verb == "refuse" and s.last)
 
 
+def is_caught(c, delivery, verb, at, why):
+    rule = c.run.events[delivery["rule"] - 1] if "rule" in delivery else None
+    return delivery.get("scripted") == verb and delivery["ignored"] == why and at.has(rule)
+
+
+@reason("scripted reaction", rf"{PEERS} (refuse|ignore)[sd]? <type>, as <at> says: <text>")
+def scripted_reaction(c, peers, verb, kind, at, why):
+    return each_peer(c, peers, kind, lambda call, _: is_caught(c, call.delivery, verb, at, why))
+
+
+@reason(
+    "caught messages", r"<at> made <ns> (refuse|ignore) <k> (messages?|[A-Z]\w+) from <ns>: <text>"
+)
+def caught_messages(c, at, receivers, verb, count, kind, senders, why):
+    caught = [e for e in c.run.find("deliver", until=c.last) if is_caught(c, e, verb, at, why)]
+    return (
+        len(caught) == count
+        and {e["node"] for e in caught} == receivers
+        and {e["from"] for e in caught} == senders
+        and (kind == "messages" or {e["type"] for e in caught} == {kind})
+    )
+
+
 @reason("has not answered", rf"{PEERS} ha(?:s|ve) not answered <type>")
 def not_answered(c, peers, kind):
     """A voter that is still granting earlier requests answers late, which is something else."""

@@ -67,4 +67,14 @@ def story(seed, _engine):
     return random_stories.after_violation(seed) if seed % 4 else random_stories.lost_answers(seed)
 
 
-GENERATORS = {"recoveries": recovery, "figures": figure, "passing": passing, "stories": story}
+def reactions(seed, engine):
+    return random_scenarios.with_reactions(seed, engine).text()
+
+
+GENERATORS = {
+    "recoveries": recovery,
+    "figures": figure,
+    "passing": passing,
+    "stories": story,
+    "reactions": reactions,
+}

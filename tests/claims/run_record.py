@@ -492,7 +492,8 @@ class Run:
 
         # A vote has the term of its request, which a refusal need not have.  So votes come first.
         for reply in sorted(self.find("send", peer, to=caller), key=lambda e: not is_vote(e)):
-            if not reply["type"].endswith("Reply") or "forged" in reply:
+            is_forged = "forged" in reply and reply.get("scripted") != "refuse"
+            if not reply["type"].endswith("Reply") or is_forged:
                 continue
             call = by_delivery.get(self.input_of(reply).get("seq"))
             if call and is_vote(reply) and call.request.get("term") != reply["term"]:

@@ -39,9 +39,9 @@ def test_a_claim_is_shown_with_its_kind_values_period_and_events(trace):
 def test_a_false_clause_and_an_unknown_one_are_both_refused(trace):
     assert kinds_that_fail(trace, "cannot hear", "cannot reach") == {"cannot reach"}
     assert kinds_that_fail(trace, "has waited", "took") == {"request took"}
-    assert kinds_that_fail(
-        trace, "has not committed it", "has not committed it, being lazy"
-    ) == {"unknown"}
+    assert kinds_that_fail(trace, "has not committed it", "has not committed it, being lazy") == {
+        "unknown"
+    }
 
 
 def test_the_rows_that_name_sites_hold(t):
@@ -78,6 +78,7 @@ def test_the_claims_of_random_failures_hold():
         ("figures", 12, "section"),
         ("passing", 28, "row: ok"),
         ("stories", 28, "row: leads"),
+        ("reactions", 40, "scripted reaction"),
     ],
 )
 def test_the_claims_hold_in_the_runs_of_other_generators(name, count, kind):
@@ -133,9 +134,7 @@ def test_few_deciding_faults_are_not_named():
 @pytest.mark.parametrize("name", ["etcd", "hashicorp"])
 def test_the_claims_hold_on_a_library(name):
     engine = built_engine(name, f"{name}.so")
-    check_none(
-        random_failures.check(PROGRAM, built("tests/print_claims"), 1, 30, engine).problems
-    )
+    check_none(random_failures.check(PROGRAM, built("tests/print_claims"), 1, 30, engine).problems)
 
 
 @pytest.mark.slow

@@ -58,6 +58,12 @@ COMMANDS: dict[str, list[str] | str] = {
     "delay": ["cluster 3; !delay n2 -> n3 1ms"],
     "reorder": ["cluster 3; !reorder n2 -> n3"],
     "inject": [f"{LED}; isolate n3; !inject n3 -> n1 RequestVote term 9; settle"],
+    "ignore": [
+        f'{LED}; !ignore n2 -> n1 AppendEntries "x"; {WRITE}; settle',
+        f'{LED}; !ignore n1 -> n2 "x"; release n1 -> n2; {WRITE}; settle',
+        f'{LED}; ignore n1 -> n2 "x"; !ignore n1 -> n2 AppendEntries "y"; {WRITE}; settle',
+    ],
+    "refuse": [f'{LED}; !refuse n1 -> n2 RequestVote "x"; {WRITE}; settle'],
     "corrupt": [
         "cluster 3; !corrupt n2 -> n3",
         f"{WRITTEN}; !corrupt disk n2 entry 2; advance 1s",

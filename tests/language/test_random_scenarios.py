@@ -6,15 +6,15 @@ import subprocess
 import pytest
 from build_folder import built
 from command_forms import OPTIONAL, TABLE, choices
-from random_scenarios import stuck, under_load, with_outage, with_writes
+from random_scenarios import stuck, under_load, with_outage, with_reactions, with_writes
 
-SHAPES = with_writes, under_load, with_outage, stuck
+SHAPES = with_writes, under_load, with_outage, stuck, with_reactions
 # Repairs are in the rows of faults, and a named place belongs to the source of one library.
 NO_KINDS = re.compile(r'.* ok$|preempt NODE at "PLACE"')
 PLACEHOLDERS = {
     "A": r"n\d", "B": r"(?:n\d|others)", "NODE": r"n\d", "NODES": r"(?:n\d ?|others|all)+",
     "TYPE": r"[A-Z]\w+", "#ID": r"#\d+", "NAME": r"\w+", '"command"': '".*"', '"query"': '".*"',
-    "+DURATION": r"\+\w+", "-DURATION": r"-\w+",
+    '"reason"': '".*"', "+DURATION": r"\+\w+", "-DURATION": r"-\w+",
 }  # fmt: skip
 
 

@@ -118,6 +118,7 @@ GENERATORS = {
     "writes": plain(lambda seed: random_scenarios.with_writes(seed).text()),
     "under load": plain(lambda seed: random_scenarios.under_load(seed).text()),
     "outages": plain(lambda seed: random_scenarios.with_outage(seed).text()),
+    "reactions": plain(lambda seed: random_scenarios.with_reactions(seed).text()),
     "failures": plain(lambda seed: random_failures.scenario(seed, "native").text()),
     "failures at sites": plain(random_sites.at_sites),
     "stories at sites": plain(lambda seed: site_checks.random_story(seed).text()),

@@ -122,7 +122,7 @@ class Run:
 
     def sections_of(self, x):
         """A forged message has no sender, so it shows only where it ends."""
-        sent = [] if "forged" in x.send else [x.send["section"]]
+        sent = [] if "forged" in x.send and "scripted" not in x.send else [x.send["section"]]
         sent = sent if x.made["section"] == x.send["section"] else []
         return [*sent, *([x.end["section"]] if x.end else [])]
 

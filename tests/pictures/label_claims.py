@@ -155,13 +155,19 @@ def message_claims(run, words, ends):
         yield "reason of a loss", [words.take_text(reason) for reason in reasons], [True]
     else:
         yield from field_claims(words, sends)
-        yield "ignored", {words.take_text("ignored")}, {"ignored" in e for e in ends}
-        if "why" in sends[0] and "ignored" not in ends[0]:
+        if "scripted" in ends[0]:
+            quoted = {f'{e.get("scripted")}d: "{e.get("ignored")}"' for e in ends}
+            yield "caught", [words.take_text(x) for x in quoted], [True]
+        else:
+            yield "ignored", {words.take_text("ignored")}, {"ignored" in e for e in ends}
+        if "why" in sends[0] and "ignored" not in ends[0] and "scripted" not in sends[0]:
             yield from refusal_claims(run, words, sends)
     for pattern, kind in ("was held|while held|delayed", "hold"), ("duplicate", "duplicate"):
         while words.take(pattern):
             yield kind, any(run.handled[kind] & {e["id"]} for e in ends), True
     words.take("forged")
+    if sends[0].get("scripted") == "inject":
+        yield "reason of inject", words.take_text(f'"{sends[0]["why"]}"'), True
 
 
 def role_claims(run, words, events):

@@ -60,6 +60,11 @@ def cuts_after_each_change(events, nodes):
     return found
 
 
+def is_injected(words):
+    """Whether the label quotes a reason of `inject`, and not one of `ignore` or `refuse`."""
+    return bool(re.search(r'(?<!ignored:)(?<!refused:) "it [^"]+"', words))
+
+
 def call_of(words):
     """The type of request that an arrow's label is about, and whether it is the reply."""
     for kind, replies in REQUESTS.items():
@@ -302,6 +307,7 @@ class Reader:
         self.parked = set()  # cut links whose messages may wait at a paused receiver
         self.seen, self.counts_anchors = Counter(), True
         self.asked = Counter()
+        self.refusals = set()  # the nodes and terms of the noes of `refuse`
         # Those that may answer, or get an answer to, a request that has no arrow.
         earlier = facts.all[: facts.events[0]["seq"] - 1]
         self.may_owe = set(facts.nodes if any(e["kind"] == "section" for e in earlier) else ())
@@ -412,7 +418,12 @@ class Reader:
         if is_sent and a in self.stopped and not EARLIER.search(words):
             self.say(row, f"stopped node sends: {a}, after its {self.stopped[a]}")
         term = re.match(r"(?!Pre|pre)[^,]* T(\d+)", words)
-        if heads and term and int(term[1]) > self.term[a] and "forged" not in words:
+        is_scripted = (
+            "forged" in words or is_injected(words) or (a, term and term[1]) in self.refusals
+        )
+        if heads and term and words.count('refused: "'):  # its no has this term
+            self.refusals |= {(head[0], term[1]) for head in heads}
+        if heads and term and int(term[1]) > self.term[a] and not is_scripted:
             self.say(row, f"term not reached: {a} was last shown in T{self.term[a]}")
         for b, fate in heads:
             self.read_call(row, b, fate)
@@ -445,6 +456,7 @@ class Reader:
         call = receiver, row.sender, kind
         is_excused = row.sender in self.may_owe or self.facts.has_hidden_requests
         is_excused &= kind == "AppendEntries" or self.hides_campaigns
+        is_excused |= is_injected(row.words)
         if not self.asked[call] and not is_excused and not re.search("duplicate|forged", row.words):
             self.say(row, "reply above its request")
         self.asked[call] = max(self.asked[call] - count * (fate != "waits"), 0)

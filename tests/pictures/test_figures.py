@@ -247,7 +247,7 @@ def test_a_figure_of_the_gallery_is_small_and_fits_every_medium(t, name):
     section = GALLERY[name].count("prepare") + 1
     _, plantuml, mermaid = draw(t, GALLERY[name], section=section)
     (path,) = pictures(t.path("out/svg"))
-    assert len(GALLERY) == 10 and 2 <= t.read(path).count("data-from") <= 16
+    assert len(GALLERY) == 11 and 2 <= t.read(path).count("data-from") <= 16
     assert [x[:2] for x in arrows(plantuml)] == [x[:2] for x in arrows(mermaid)]
     assert len(arrows(mermaid)) == t.read(path).count("data-from")
     look_at([path])

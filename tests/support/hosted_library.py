@@ -13,7 +13,11 @@ from recorded_causes import failing_form, files_of
 READY_CASES = {
     "an_outgoing_voter_gets_no_snapshot_that_lacks_it": """
         cluster 2; spare n3; preset elected n2; snapshot n2; add n3; settle
-        reconfigure n2 by hand; propose n2 "add 1"; settle; expect not sent InstallSnapshot""",
+        reconfigure n2 by hand; propose n2 "add 1"; settle
+        expect not sent InstallSnapshot last 1@1""",
+    "a_member_that_joins_after_a_snapshot_gets_a_newer_one": """
+        cluster 3; spare n4; elect n1; propose n1 "add 1" as w; settle; snapshot n1
+        add n4 learner; await n4 has w within 2s; expect n1 snapshot 3@1""",
     "a_replaced_change_is_not_done": """
         cluster 4; preset elected n2; remove n1 as replaced; timeout n3
         settle only n1 n3 n4 until n3 leader; remove n4; settle only n2 n3; timeout n2
@@ -92,7 +96,8 @@ def check_no_contradiction(t, engine, found):
         text = re.sub(r"(?m)^ *expect violation.*\n", "", path.read_text(encoding="utf-8"))
         t.write(f"failing/{path.name}", f"{text}\nexpect n1 term 99999\n")
     t.wavetank("run", "--no-trace", "--engine", engine, "failing").expect(
-        1, out=f"0 passed, {len(found)} failed", not_out="contradiction:")
+        1, out=f"0 passed, {len(found)} failed", not_out="contradiction:"
+    )
 
 
 def check_records(t, engine, adapter, not_applicable=()):
@@ -106,7 +111,8 @@ def check_records(t, engine, adapter, not_applicable=()):
         t.write(f"shown/{path.name}", failing_form(path))
     # A file that passes gets a warning, and one with another cause is a new finding.
     t.wavetank("fuzz", "--engine", engine, "--seeds", "1..1", "--known", "shown").expect(
-        0, not_err="--known:")
+        0, not_err="--known:"
+    )
 
 
 def check_version(t, engine, version):

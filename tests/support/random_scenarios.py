@@ -4,9 +4,9 @@
     run.text()                          # a load, two or three faults, and a bound that fails
     run.text(without=run.faults[:1])    # the same line numbers, without the first fault
 
-The shapes are with_writes, under_load, with_outage, with_failover, stuck and delayed.  All draw
-their network, options, faults and loads from the tables here.  Odd seeds use TCP.
-tests/language/test_random_scenarios.py fails if the language has a kind that is never drawn.
+The shapes are with_writes, under_load, with_outage, with_failover, with_reactions, stuck and
+delayed.  All draw their network, options, faults and loads from the tables here.  Odd seeds use
+TCP.  tests/language/test_random_scenarios.py fails if the language has a kind that is never drawn.
 """
 
 import random
@@ -73,6 +73,24 @@ BRIEF_FAULTS = [
     Step("inject {a} -> {b} RequestVoteReply", weight=1, engine="native"),
     Step("skew {a} +{ms}ms", weight=1, engine="native"),
     Step("skew {a} -{ms}ms", weight=1, engine="native"),
+]
+# The script acts for a node.  Each `#` needs a message in flight, and so `tolerant`.
+REACTIONS = [
+    Step('ignore {a} -> {b} "it is deaf"', "release {a} -> {b}", 4),
+    Step('ignore {a} <-> others {type} "it is deaf"', "release {a} <-> others", 4),
+    Step('ignore {type} "it is busy"', "release {type}"),
+    Step('ignore #{ms} "it is busy"', weight=1),
+    *(
+        Step(begin, end, weight, engine="native")
+        for begin, end, weight in [
+            ('refuse {a} -> others AppendEntries "it is full"', "release {a} -> others", 3),
+            ('refuse {a} <-> {b} RequestVote "it has given up"', "release {a} <-> {b}", 3),
+            ('refuse RequestVote "it has given up"', "release RequestVote", 2),
+            ('refuse PreVote "it has given up"', "release PreVote", 1),
+            ('refuse #{ms} "it is full"', "", 1),
+            ('inject {a} -> {b} RequestVoteReply "it answers twice"', "", 2),
+        ]
+    ),
 ]
 # These never end, and most of them only make a node slow to answer.
 DELAYING_FAULTS = [
@@ -261,6 +279,23 @@ def stuck(seed: int, engine: str = "native", seconds: int = 20) -> Scenario:
         asked = 'read n1 "get"', "transfer n1 -> n2", "remove n2 at n1"
         goals += [f"{x} as it; await it ok" for x in asked]
     run.add(f"{dice.choice(goals)} within {seconds}s")
+    return run
+
+
+def with_reactions(seed: int, engine: str = "native") -> Scenario:
+    """Wrong reactions meet another fault.  Some never end, so the last line may fail."""
+    dice = Dice(seed, engine)
+    run = dice.set_up("snapshot_every 4")
+    run.add("preset elected n1" * (dice.random() < 0.8))
+    ends = []
+    for table in dice.sample([REACTIONS, REACTIONS, SAFE_FAULTS], dice.randint(2, 3)):
+        begin, end = dice.step(table)
+        run.faults.append(Fault(run.add(begin)))
+        run.add(f'propose leader "add 1"; advance {dice.choice([10, 90, 400])}ms')
+        ends += [end] * (dice.random() < 0.4)
+    run.add("; ".join(ends))
+    goal = dice.choice(["it ok", "all applied at least 4", "leader other than n1"])
+    run.add(f'request ada "add 1" as it; await {goal} within 500ms')
     return run
 
 

@@ -75,6 +75,7 @@ FIGURES = (
     "joint_change",
     "split_brain",
     "lost_answer",
+    "deaf_follower",
 )
 DEBUGGER_SIZE, EDITOR_SIZE = (112, 30), (88, 19)
 

@@ -168,6 +168,7 @@ static const sim_event_data *routine_values(trace *t, const sim_event *e)
         as->message.message = &m->head;
         as->message.ignored = blank(as->message.ignored);
         as->message.why = blank(as->message.why);
+        as->message.rule = 0; /* thinning renumbers the events */
         if (e->kind == SIM_EVENT_DUPLICATE)
             trace_add_envelope(t, as->message.copy, m);
     } else if (e->kind == SIM_EVENT_TIMER) {

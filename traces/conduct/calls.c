@@ -5,6 +5,7 @@
  * order, and gives up all calls in it when one is refused or lost.  So a leader may rightly
  * ignore a reply with a higher term, because the request before it got lost. */
 #include "traces/conduct/review.h"
+#include "traces/model/scripted_steps.h"
 
 static bool is_pipelined(const trace_envelope *m)
 {
@@ -53,9 +54,9 @@ static void follow_message(review *r, const trace_event *e)
             forth->oldest = r->messages[forth->oldest->seq].next;
         open_call(r, forth, e);
     }
-    if (e->kind == SIM_EVENT_DROP)
+    if (e->kind == SIM_EVENT_DROP || trace_is_caught(e))
         forth->given_up_at = back->given_up_at = e->seq;
-    if (e->kind != SIM_EVENT_DELIVER || !request)
+    if (!trace_is_heard(e) || !request)
         return;
     if (m->answer == TRACE_NO && m->rpc >= TRACE_RPC_APPEND)
         back->given_up_at = e->seq;

@@ -9,6 +9,7 @@
  * which it strikes.  For example, if n1 was wiped and n2 has heard of it since, n2 must still
  * refuse a candidate whose log is behind its own. */
 #include "traces/conduct/review.h"
+#include "traces/model/scripted_steps.h"
 
 static bool replaces_data(const trace_event *e)
 {
@@ -19,11 +20,11 @@ static bool replaces_data(const trace_event *e)
     return (op == SIM_DISK_OP_TORN || op == SIM_DISK_OP_DAMAGED) && !e->as->disk.write;
 }
 
-/* A forged heartbeat stands for a late one. */
+/* A forged heartbeat stands for a late one, and the no of `refuse` claims nothing. */
 static bool is_forgery(const trace_event *send)
 {
     const trace_envelope *m = trace_envelope_of(send);
-    return send->as->message.forged &&
+    return send->as->message.forged && !trace_is_scripted_refusal(send) &&
            (m->rpc != TRACE_RPC_APPEND || m->reply || trace_fields_of(m).entries_n);
 }
 
@@ -32,7 +33,7 @@ void excuses_follow(review *r, const trace_event *e)
     server *s = &r->servers[e->node_id];
     if (e->kind == SIM_EVENT_SEND) {
         r->messages[e->seq].misleads = e->as->message.forged ? is_forgery(e) : s->is_misled;
-    } else if (e->kind == SIM_EVENT_DELIVER) {
+    } else if (trace_is_heard(e)) {
         s->is_misled |= r->messages[trace_send_of(r->t, e)->seq].misleads;
     } else if (replaces_data(e)) {
         s->is_misled = s->has_lost_data = true;

@@ -5,6 +5,7 @@
  * because of a clock, a forced election, or another node's vote. */
 #include "sim/message_kind.h"
 #include "traces/conduct/review.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 static const trace_event *cause_of(const review *r, const trace_event *e)
@@ -35,7 +36,7 @@ static support support_of(const review *r, const trace_event *read, const trace_
     for (const trace_event *e = r->t->events; e <= step; e++) {
         if (e->kind == SIM_EVENT_ROLE && e->node_id == id && e->as->role.to == SIM_LEADER)
             found.elected = e;
-        if (e->kind != SIM_EVENT_DELIVER)
+        if (!trace_is_heard(e))
             continue;
         const trace_envelope *m = trace_envelope_of(e);
         const trace_event *send = trace_send_of(r->t, e);

@@ -160,7 +160,8 @@ bool trace_judge_event(const trace_judging *j, const sim_event *e, uint32_t unkn
     if (e->kind == SIM_EVENT_APPEND)
         sim_check_read_configs(j->check, e->as.append.members_n ? read_members : NULL, &append);
     sim_check_name_requests(j->check, name_in_event, e);
-    if (e->kind == SIM_EVENT_DELIVER && strcmp(j->t->header.engine, "native") != 0)
+    if (e->kind == SIM_EVENT_DELIVER && !e->as.message.scripted &&
+        strcmp(j->t->header.engine, "native") != 0)
         sim_check_delivered(j->check, e->as.message.message,
                             ((const trace_envelope *)e->as.message.message)->claim);
     sim_event unclaimed;

@@ -1,6 +1,7 @@
 /* fault_events.c - see fault_events.h. */
 #include "traces/model/fault_events.h"
 #include "traces/faults.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 #include <string.h>
@@ -16,7 +17,8 @@ static trace_fault_role role_of_command(const trace_event *e)
     const sim_command_op op = trace_command_op(e);
     const sim_verb verb = trace_verb(e);
     if (op == SIM_COMMAND_OP_HOLD || op == SIM_COMMAND_OP_FAIL_APP || verb == SIM_VERB_SKEW ||
-        verb == SIM_VERB_DRIFT || differs_from(e->as->command.loss, TRACE_NO_LOSS) ||
+        verb == SIM_VERB_IGNORE || verb == SIM_VERB_REFUSE || verb == SIM_VERB_DRIFT ||
+        differs_from(e->as->command.loss, TRACE_NO_LOSS) ||
         differs_from(e->as->command.latency, TRACE_USUAL_LATENCY))
         return TRACE_BEGINS_FAULT;
     const bool ends = op == SIM_COMMAND_OP_RELEASE || op == SIM_COMMAND_OP_MEND_APP ||
@@ -52,6 +54,8 @@ trace_fault_role trace_fault_role_of(const trace_event *e)
         return role_of_disk(trace_disk_op(e));
     if (e->kind == SIM_EVENT_DROP)
         return e->as->message.drop == SIM_DROP_SCRIPT ? TRACE_BEGINS_FAULT : TRACE_SHOWS_FAULT;
+    if (trace_is_caught(e))
+        return TRACE_SHOWS_FAULT;
     if (e->kind == SIM_EVENT_HOLD)
         return e->as->message.released ? TRACE_IS_NO_FAULT : TRACE_SHOWS_FAULT;
     const bool replaces_disk =

@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/scripted_steps.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -53,7 +54,8 @@ static bool may_be_request(const trace_event *e)
 static bool may_be_reply(const trace_event *e)
 {
     const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
-    return m && m->head.from && m->head.to && !e->as->message.forged &&
+    return m && m->head.from && m->head.to &&
+           (!e->as->message.forged || trace_is_scripted_refusal(e)) &&
            (m->reply || !m->kind.rpc);
 }
 

@@ -2,6 +2,7 @@
 #include "traces/model/steps.h"
 #include "sim/base/memory.h"
 #include "traces/model/moments.h"
+#include "traces/model/scripted_steps.h"
 
 #include <stdlib.h>
 
@@ -10,7 +11,8 @@ static bool is_servers_doing(const trace_event *e)
     return e->node_id && e->kind != SIM_EVENT_DROP && e->kind != SIM_EVENT_HOLD &&
            e->kind != SIM_EVENT_DUPLICATE && e->kind != SIM_EVENT_EXPECT &&
            e->kind != SIM_EVENT_VIOLATION &&
-           !(e->kind == SIM_EVENT_SEND && e->as->message.forged);
+           !(e->kind == SIM_EVENT_SEND && e->as->message.forged &&
+             !trace_is_scripted_refusal(e));
 }
 
 static void group_by_moment(const trace *t, uint64_t *step)

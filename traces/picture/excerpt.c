@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/heartbeats.h"
 #include "traces/model/requests/attempts.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/violations.h"
 #include "traces/picture/excerpt_parts.h"
@@ -94,7 +95,7 @@ static void read(excerpt *s, const trace_event *e, bool shown)
     const node_state before = s->now[node];
     message *delivered = e->kind == SIM_EVENT_DELIVER ? excerpt_message(s, e) : NULL;
     if (delivered) {
-        delivered->objection = refusal_objection(s, e);
+        delivered->objection = trace_is_caught(e) ? NULL : refusal_objection(s, e);
         delivered->has_reached_leader =
             e->node_id && trace_model_node(s->model, e->node_id)->role_id == SIM_LEADER;
     }

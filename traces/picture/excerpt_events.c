@@ -2,6 +2,7 @@
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
 #include "traces/model/requests/attempts.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/excerpt_parts.h"
 #include "traces/picture/figure.h"
@@ -164,10 +165,10 @@ static moment *read_node(excerpt *s, const trace_event *e, sim_id node,
 static moment *read_send(excerpt *s, const trace_event *e, sim_id node,
                          const node_state *before)
 {
-    /* What is forged comes from the script, whatever it says. */
+    /* What is forged comes from the script, unless that gives its sender a reason. */
     const bool shown = s->column_of[trace_envelope_of(e)->head.to] >= 0 &&
                        trace_envelope_of(e)->head.from && s->column_of[node] >= 0 &&
-                       !e->as->message.forged;
+                       (!e->as->message.forged || trace_scripted_reason(e));
     moment *m = shown ? read_node(s, e, node, before) : NULL;
     excerpt_add_message(s, e->as->message.id, e, m);
     return m;

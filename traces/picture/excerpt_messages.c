@@ -8,7 +8,7 @@ message *excerpt_add_message(excerpt *s, uint64_t id, const trace_event *send, m
     message *m = sim_arena_take(&s->kept, sizeof *m),
             **first = &s->messages[send - s->t->events];
     *m = (message){.send = send, .id = id, .view = s->view, .from = from, .next_copy = *first};
-    m->forged = send->as->message.forged;
+    m->forged = send->as->message.forged && !send->as->message.scripted;
     m->waits = s->now[message_to(m)].paused;
     m->hidden = hidden_is(s, send);
     m->meets_read = s->reads_waiting != 0;

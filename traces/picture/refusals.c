@@ -9,6 +9,7 @@
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/model/rules.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -80,6 +81,8 @@ static reason reason_of(excerpt *s, const message *reply)
     const trace_envelope *envelope = trace_envelope_of(reply->send);
     const char *objection = objection_of(s, reply);
     const char *given = reply->send->as->message.why;
+    if (trace_scripted_reason(reply->send)) /* message_words() quotes it */
+        return (reason){.words = ""};
     /* The logs show exactly why an append fails, and in the same words for every library. */
     if (objection && (envelope->rpc == TRACE_RPC_APPEND || envelope->rpc == TRACE_RPC_SNAPSHOT))
         return (reason){.words = objection};

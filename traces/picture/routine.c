@@ -79,7 +79,8 @@ static bool is_late(const excerpt *s, const moment *m, const uint64_t *last_chan
     const message *x = m->received;
     if (!x || (m->kind != MOMENT_NODE && m->kind != MOMENT_LOSS))
         return false;
-    if (m->marks || m->effects || x->forged || x->delayed)
+    if (m->marks || m->effects || message_is_injected(x) || x->delayed ||
+        trace_is_caught(m->head.first))
         return false; /* it is evidence, has an effect, or is the script's doing */
     if (m->ignored)
         return true;

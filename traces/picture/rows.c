@@ -42,6 +42,9 @@ static bool is_same(const excerpt *s, const moment *a, const moment *b)
         return false;
     if (a->received && !message_same(a->received->send, b->received->send))
         return false;
+    if (a->received && !text_same(trace_scripted_reason(a->received->send),
+                                  trace_scripted_reason(b->received->send)))
+        return false;
     if (a->in_flight && a->received->held != b->received->held)
         return false;
     if (is_shared(s, a))

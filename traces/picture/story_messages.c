@@ -166,6 +166,11 @@ void story_tell_message(const teller *w)
     say_message(w);
     if (end->kind == SIM_EVENT_DROP) {
         say(w, LOOK_TROUBLE, JOIN(w, "· lost: ", trace_loss_words(end->as->message.drop)));
+    } else if (trace_is_caught(end)) {
+        const bool refuses = end->as->message.scripted == SIM_SCRIPTED_REFUSE;
+        say(w, LOOK_TROUBLE,
+            JOIN(w, "· ", end->node, refuses ? " refuses it: \"" : " ignores it: \"",
+                 trace_scripted_reason(end), "\""));
     } else if (end->as->message.ignored) {
         say(w, LOOK_PLAIN,
             JOIN(w, "· ", end->node, told->ends_n > 1 ? " ignores them" : " ignores it"));

@@ -1,5 +1,6 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
 #include "traces/model/event_times.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/shorthand.h"
 #include "traces/faults.h"
 #include "traces/model/data.h"
@@ -353,6 +354,12 @@ void trace_event_words(const trace *t, const trace_event *e, sim_text *out)
         form = "forgets its vote in term {term}";
         f.next++;
     }
+    if (trace_is_caught(e))
+        form = e->as->message.scripted == SIM_SCRIPTED_REFUSE
+                   ? "deliver #{id} {words} from {from}, refused by the script[: {ignored}]"
+                   : "deliver #{id} {words} from {from}, ignored by the script[: {ignored}]";
+    else if (trace_scripted_reason(e))
+        form = "send #{id} {words} -> {to}, by the script";
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.leads)
         form = "stores the leader {candidate} as its vote in term {term}";
     if (trace_disk_op(e) == SIM_DISK_OP_CORRUPT && e->as->disk.what) {

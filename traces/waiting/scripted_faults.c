@@ -265,6 +265,7 @@ void wait_say_scripted_faults(inquiry *q, bool expects_effect)
     if (q->t->foreign || q->has_overshot)
         return;
     wait_drop_citations(q); /* of earlier words that became no sentence */
+    wait_say_scripted_reactions(q);
     wait_say_silence_after_heal(q);
     /* If a sentence shows a fault that has delayed a leg, the wait is explained. */
     for (const trace_delay *d = q->delays.at; d < q->delays.at + q->delays.n; d++)

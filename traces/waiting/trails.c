@@ -13,6 +13,7 @@ static bool disturbs(const trace_event *e)
         [SIM_VERB_DROP] = true,      [SIM_VERB_ELECT] = true,       [SIM_VERB_HEARTBEAT] = true,
         [SIM_VERB_PROMOTE] = true,   [SIM_VERB_RECONFIGURE] = true, [SIM_VERB_REMOVE] = true,
         [SIM_VERB_STEP_DOWN] = true, [SIM_VERB_TIMEOUT] = true,     [SIM_VERB_TRANSFER] = true,
+        [SIM_VERB_IGNORE] = true,    [SIM_VERB_REFUSE] = true,
     };
     return verbs[trace_verb(e)];
 }

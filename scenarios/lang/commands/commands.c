@@ -11,6 +11,7 @@ const scenario_group scenario_commands[] = {
     {"Set up", lang_preset_commands},
     {"Set up", lang_with_commands},
     {"Messages", lang_message_commands},
+    {"Messages", lang_reaction_commands},
     {"Messages", lang_converge_commands},
     {"Links and nodes", lang_let_commands},
     {"Links and nodes", lang_link_quality_commands},

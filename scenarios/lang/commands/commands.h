@@ -12,7 +12,7 @@ extern const scenario_command_info lang_describe_commands[], lang_setup_commands
     lang_converge_commands[], lang_show_commands[], lang_let_commands[],
     lang_link_quality_commands[], lang_thread_commands[], lang_recovery_commands[],
     lang_clock_commands[], lang_load_commands[], lang_disk_commands[], lang_hide_commands[],
-    lang_site_commands[];
+    lang_site_commands[], lang_reaction_commands[];
 
 /* The first `preempt` or `proceed`, or NULL. */
 const lang_step *lang_first_thread_step(const scenario *s);
@@ -23,6 +23,10 @@ void lang_warn_of_idle_hiding(lang_run *r);
 
 /* held_messages.c: `[LINK] [TYPE] [#ID] [FIELD VALUE]…` of `hold`, with at least one part. */
 bool lang_parse_held_messages(lang_parser *p, lang_args *out);
+
+/* reactions.c */
+bool lang_parse_reason(lang_parser *p, lang_args *out); /* it becomes `text` */
+bool lang_has_reactions(const scenario *s);             /* an `ignore` or a `refuse` so far */
 
 /* What can only be said when the whole file was read. */
 void lang_members_finish(lang_parser *p); /* somebody votes */

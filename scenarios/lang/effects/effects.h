@@ -97,6 +97,7 @@ void lang_watch_load(lang_run *r, const lang_args *a);
 /* ---- links.c and nodes.c: the `watch` of each row ---------------------------------------- */
 
 void lang_watch_held_messages(lang_run *r, const lang_args *a);
+void lang_watch_reaction(lang_run *r, const lang_args *a);
 void lang_watch_injection(lang_run *r, const lang_args *a);
 void lang_watch_lost_answer(lang_run *r, const lang_args *a);
 void lang_watch_heal(lang_run *r);

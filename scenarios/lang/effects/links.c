@@ -2,6 +2,7 @@
 #include "scenarios/lang/arguments.h"
 #include "scenarios/lang/effects/effects.h"
 #include "sim/effects.h"
+#include "sim/reactions.h"
 
 typedef bool link_test(const sim *t, sim_id from, sim_id to);
 
@@ -70,6 +71,32 @@ void lang_watch_held_messages(lang_run *r, const lang_args *a)
 {
     static const lang_effect held = {.review = review_hold, .explain = explain_hold};
     lang_watch_effect(r, watch_of_links(r, a, &held));
+}
+
+/* ---- ignore and refuse ------------------------------------------------------------------- */
+
+/* mark: the number of its rule. */
+static lang_progress review_reaction(lang_run *r, lang_watch *w)
+{
+    return sim_reaction_has_caught(r->t, w->mark) ? LANG_ACTED : LANG_NOT_YET;
+}
+
+static lang_miss explain_reaction(lang_run *r, const lang_watch *w)
+{
+    const char *text =
+        lang_format(&r->out->arena, "this '%s' caught no message", w->step->what->name);
+    return (lang_miss){text, w->mark > 1
+                                 ? "check its direction and its type, and that such a message "
+                                   "arrives which no earlier rule catches; or remove it"
+                                 : "check its direction and its type, and that such a message "
+                                   "arrives after it; or remove it"};
+}
+
+void lang_watch_reaction(lang_run *r, const lang_args *a)
+{
+    static const lang_effect caught = {.review = review_reaction, .explain = explain_reaction};
+    (void)a;
+    lang_watch_effect(r, (lang_watch){.effect = &caught, .mark = sim_reactions_n(r->t) + 1});
 }
 
 /* ---- inject and drop --------------------------------------------------------------------- */

@@ -424,7 +424,7 @@ static const struct mistake of_blocks[] = {
      "7:16+3 'foo' is no node, type or number of a message | write: expect message [A -> B] [TYPE] [FIELD VALUE]…, or expect no message [A -> B] [TYPE] [FIELD VALUE]…\n"
      "8:13+3 'foo' is no node, type or number of a message | write: expect sent A -> B TYPE [FIELD VALUE]… [[at least|most] N times]\n"
      "9:14+2 a node sends nothing to itself\n"
-     "10:16+1 a type of message is missing here | write: inject A -> B TYPE [FIELD VALUE]…\n"},
+     "10:16+1 a type of message is missing here | write: inject A -> B TYPE [FIELD VALUE]… [\"reason\"]\n"},
     {"presets twice",
      TEXT("cluster 5\n"
           "preset term n1 2\n"

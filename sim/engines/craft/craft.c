@@ -591,5 +591,6 @@ const sim_engine wavetank_engine = {
     .reports = craft_reports,
     .set_logging = craft_set_logging,
     .before_start = craft_before_start,
+    .status = craft_status,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

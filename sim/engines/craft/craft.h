@@ -13,7 +13,8 @@
  * set_vote() are synchronous by contract, so messages and the election timer wait for them.
  *
  *     entries.c    its heap, members and entries      storage.c    log and snapshots
- *     messages.c   messages, both ways                craft.c      one call to a server */
+ *     messages.c   messages, both ways                craft.c      one call to a server
+ *     status.c     what the debugger shows */
 #ifndef SIM_ENGINES_CRAFT_CRAFT_H
 #define SIM_ENGINES_CRAFT_CRAFT_H
 #include "sim/outbox.h"
@@ -169,5 +170,7 @@ int craft_send(struct raft_io *io, struct raft_io_send *request, const struct ra
                raft_io_send_cb done);
 /* True: a refusal of entries. */
 bool craft_message_in(server *s, const sim_message *head, struct raft_message *out);
+
+void craft_status(void *self, char *text, size_t capacity);
 
 #endif

@@ -11,8 +11,8 @@
 //     which the library's contract forbids. No documented finding depends on that.
 //   - With `lease_reads`, all reads use the lease. The library leaves retries to its caller, so an
 //     open read is repeated in each new term and after each election timeout.
-//   - A node discards a snapshot that does not list it. A member that joins after a compaction
-//     therefore waits for the leader's next snapshot, and other lagging members wait too.
+//   - A node discards a snapshot that does not list it. So, like etcd's server, the leader takes a
+//     new one for a member that joins after a compaction.
 //   - `forcing config` imitates the flag --force-new-cluster of etcd's server (recovery.go).
 //   - A heartbeat is shown as an AppendEntries without `prev`. The library answers it before a new
 //     term is durable, which is no fault, because that answer acknowledges nothing.
@@ -74,6 +74,8 @@ type server struct {
 	reads   []read
 	changes []proposedChange // that no Ready has shown yet
 	change  uint64           // the ticket of the one that is under way; 0: none is
+
+	wantsSnapshot bool // the library has asked for one that lists a new member
 
 	leads     bool          // at the last answer
 	matchTerm uint64        // in which the match indexes were reported; 0: they may have changed
@@ -359,6 +361,10 @@ func (s *server) Answer(a *wavetank.Answer) {
 	}
 	if s.removed {
 		s.checkRemoved()
+	}
+	if s.wantsSnapshot {
+		s.wantsSnapshot = false
+		a.WantSnapshot()
 	}
 	s.requestWake(a)
 	s.clock.schedule(a)

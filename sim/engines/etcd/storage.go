@@ -19,8 +19,8 @@ func (d storage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return hard, d.s.config().state, err
 }
 
-// Snapshot withholds one that lacks a member, because that member would discard it, and get it again
-// without end. etcd's own server makes a newer one then.
+// Snapshot asks for a newer one if it lacks a member, because that member would discard it. etcd's
+// server likewise sends a snapshot of its present state. The library tries again at the next reply.
 func (d storage) Snapshot() (*pb.Snapshot, error) {
 	snapshot, err := d.MemoryStorage.Snapshot()
 	if raft.IsEmptySnap(snapshot) { // only a faulty library asks for it
@@ -41,6 +41,7 @@ func (d storage) Snapshot() (*pb.Snapshot, error) {
 	} else if isForced(snapshot) {
 		return withLearners(snapshot, joined), err
 	}
+	d.s.wantsSnapshot = true
 	return nil, raft.ErrSnapshotTemporarilyUnavailable
 }
 

@@ -325,6 +325,7 @@ static bool check_action(outside_call *c, const sim_action *a)
     case SIM_DO_IGNORED:
     case SIM_DO_WAKE:
     case SIM_DO_REPLACE_EXTRAS:
+    case SIM_DO_WANT_SNAPSHOT:
         break;
     }
     return true; /* the cluster skips a kind that it does not know */

@@ -177,6 +177,8 @@ static void share_calls(const sim_engine *new_build, const sim_engine *old_build
         const treatment how = treatment_of(trait);
         if (new_has_it == sim_trait_is_set(old_build, trait) || !sim_trait_is_word(trait))
             continue;
+        if (trait->function == offsetof(sim_engine, status)) /* no run depends on it */
+            continue;
         /* An option stays if only the new build has it, and is unshared if only the old one has
          * it. */
         if (how == FOLLOWS_NEW && new_has_it)
@@ -207,6 +209,7 @@ static void add_services(const sim_engine *old_build, sim_engine *mixed)
     EITHER(reports);
     EITHER(wake);
     EITHER(before_start);
+    EITHER(status);
 #undef EITHER
 }
 

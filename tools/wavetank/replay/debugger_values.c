@@ -3,6 +3,7 @@
 #include "sim/options.h"
 #include "tools/wavetank/replay/debugger_words.h"
 #include "tools/wavetank/replay/entry_history.h"
+#include "tools/wavetank/replay/library_status.h"
 #include "tools/wavetank/replay/probe.h"
 
 #include <inttypes.h>
@@ -133,6 +134,8 @@ static bool print_nodes(debugger *d, const char *argument, bool *valid)
         debugger_answer_nodes(d, nodes);
     for (sim_id id = 0; !field && (id = sim_next(nodes, id));)
         node_details_print(d, id, detail, &d->answer);
+    if (!field && detail == DETAIL_ALL)
+        library_status_print(d->trace, d->seq, nodes, &d->answer);
     return true;
 }
 

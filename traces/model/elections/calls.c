@@ -9,6 +9,7 @@
 #include "traces/model/members.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/replies.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -199,7 +200,7 @@ trace_call *trace_calls_read(trace_calls *calls, const trace_model *model, const
     trace_call **call = &calls->by_send[message->send];
     if (e->kind == SIM_EVENT_SEND) {
         const bool is_between_nodes = e->node_id && message->head.from && message->head.to;
-        if (is_between_nodes && !e->as->message.forged)
+        if (is_between_nodes && (!e->as->message.forged || trace_is_scripted_refusal(e)))
             *call = read_send(calls, model, e);
         return *call;
     }
@@ -262,7 +263,7 @@ static trace_objection stated_objection(const trace_call *call, const char *why)
 
 trace_objection trace_call_objection(const trace *t, const trace_call *call)
 {
-    if (!call->campaign)
+    if (!call->campaign || (call->request.end && trace_is_caught(call->request.end)))
         return TRACE_OBJECTION_UNKNOWN;
     const char *why = trace_call_reason(call);
     if (why)

@@ -2,6 +2,7 @@
 #include "traces/model/elections/contacts.h"
 #include "traces/model/node_options.h"
 #include "traces/model/replies.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -22,7 +23,7 @@ static void find_leader(const trace *t, uint64_t seq, sim_id node, const trace_n
             out->restart = e;
         if (e->kind == SIM_EVENT_TERM)
             term = e->as->term.from;
-        const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
+        const trace_envelope *m = trace_is_heard(e) ? trace_envelope_of(e) : NULL;
         if (!m || m->kind.seems_reply || !m->head.from ||
             (m->head.term < term && !m->term_unknown))
             continue;
@@ -70,7 +71,7 @@ static void find_peers(const trace_model *model, sim_id node, uint64_t term,
             continue;
         if (e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_RESTART)
             break;
-        const trace_envelope *m = e->kind == SIM_EVENT_DELIVER ? trace_envelope_of(e) : NULL;
+        const trace_envelope *m = trace_is_heard(e) ? trace_envelope_of(e) : NULL;
         if (m && (m->head.term == term || m->term_unknown))
             read_delivery(model, e, &searches[m->head.from], &out->peers[m->head.from]);
     }

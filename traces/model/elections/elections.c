@@ -1,6 +1,7 @@
 /* elections.c - see elections.h. */
 #include "sim/base/memory.h"
 #include "traces/model/elections/election_reader.h"
+#include "traces/model/scripted_steps.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -61,7 +62,7 @@ bool trace_elections_step(trace_elections *a)
     const trace_event *e = &a->t->events[seq];
     trace_call *call =
         sim_event_is_message(e->kind) ? trace_calls_read(a->calls, a->model, e) : NULL;
-    if (e->kind == SIM_EVENT_DELIVER && is_from_leader(a->t, call, e))
+    if (trace_is_heard(e) && is_from_leader(a->t, call, e))
         read_contact(a, e);
     trace_model_step(a->model);
     if (call)

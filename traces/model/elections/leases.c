@@ -7,6 +7,7 @@
 #include "traces/model/message_fields.h"
 #include "traces/model/node_options.h"
 #include "traces/model/replies.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 #include <assert.h>
@@ -141,7 +142,7 @@ static void read_members(term_walk *w, const sim_membership *members)
 
 static void read_event(term_walk *w, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_DELIVER) {
+    if (e->kind == SIM_EVENT_SEND || trace_is_heard(e)) {
         const trace_envelope *m = trace_envelope_of(e);
         const bool counts =
             m->head.from && m->head.to && (m->head.term == w->term || m->term_unknown);

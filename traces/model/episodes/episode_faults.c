@@ -7,6 +7,8 @@
  *
  * Several events in a row can share one episode, as those of `crash all` do. */
 #include "traces/model/episodes/episode_survey.h"
+#include "traces/model/event_times.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 static sim_set *new_links(episode_survey *s)
@@ -188,6 +190,13 @@ static void read_message(episode_survey *s, const trace_event *e)
     const trace_envelope *m = trace_envelope_of(e);
     if (!m->head.from || !m->head.to || !is_tampering(s, e))
         return;
+    if (trace_scripted_reason(
+            e)) { /* a story draws the message, and a summary quotes the line */
+        const trace_event *cause = trace_event_numbered(s->t, e->cause);
+        if (!s->messages && cause && cause->kind == SIM_EVENT_COMMAND)
+            add_act(s, cause);
+        return;
+    }
     const bool ends = e->kind == SIM_EVENT_HOLD && e->as->message.released;
     trace_episode *episode = episode_if_last(s, TRACE_EPISODE_MESSAGES);
     if (episode && episode->first->kind == e->kind && episode->fault.ends == ends) {
@@ -222,6 +231,15 @@ static void read_command(episode_survey *s, const trace_event *e)
         trace_command_op(e) == SIM_COMMAND_OP_OPTION) {
         /* A restart may set options too, but its own event gets the episode. */
         if (verb != SIM_VERB_RESTART && !trace_command_failed(s->t, e))
+            add_act(s, e);
+    } else if (verb == SIM_VERB_IGNORE || verb == SIM_VERB_REFUSE) {
+        s->has_reactions = true;
+        if (!s->messages && !trace_command_failed(s->t, e))
+            add_act(s, e);
+    } else if (verb == SIM_VERB_RELEASE && s->has_reactions) {
+        const bool ends_hold = read_lasting_fault(s, e);
+        if (!ends_hold && trace_command_op(e) == SIM_COMMAND_OP_RELEASE &&
+            !trace_command_failed(s->t, e))
             add_act(s, e);
     } else if (verb == SIM_VERB_HOLD || verb == SIM_VERB_RELEASE || verb == SIM_VERB_LINK ||
                verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT || verb == SIM_VERB_FAIL ||

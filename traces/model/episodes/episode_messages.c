@@ -5,6 +5,7 @@
  *     named      a `deliver` line moves it, and no other
  *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
  *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
+ *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
  *     refusal    it is a reply that says no; not in a run with a load, which has many
  *     lost       a request of the script has caused it, and still waits at the next fault
  *     rare       it is a request other than a vote, an append or a snapshot, such as TimeoutNow
@@ -21,6 +22,7 @@
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/event_times.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/scripted_steps.h"
 
 #include <stdlib.h>
 
@@ -104,7 +106,7 @@ static bool is_tampered_with(const episode_survey *s, const trace_event *e)
 {
     const trace_event *send = trace_send_of(s->t, e);
     const bool is_copy = send->as->message.id != e->as->message.id;
-    return send->as->message.forged || is_copy ||
+    return send->as->message.forged || trace_is_caught(e) || is_copy ||
            s->messages->was_held[trace_envelope_of(e)->send];
 }
 
@@ -146,6 +148,8 @@ static bool matters(const episode_survey *s, const trace_event *e)
     if (!m->reply && m->rpc == TRACE_RPC_OTHER && !s->messages->has_load)
         return true;
     if (sim_is_request(m->kind, SIM_RPC_TIMEOUT_NOW))
+        return true;
+    if (trace_send_of(s->t, e)->as->message.scripted == SIM_SCRIPTED_INJECT)
         return true;
     if (e->kind == SIM_EVENT_DROP)
         return leaves_request_waiting(s, e);
@@ -254,7 +258,13 @@ static size_t chapter_of(const episode_survey *s)
 static told_kind *kind_of(const episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    const uint64_t facts[] = {m->head.from, m->head.to, m->answer, e->kind,
+    const char *of_sender = trace_or_empty(trace_scripted_reason(trace_send_of(s->t, e)));
+    const uint64_t facts[] = {m->head.from,
+                              m->head.to,
+                              m->answer,
+                              e->kind,
+                              sim_hash_string(of_sender),
+                              e->as->message.rule,
                               e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
     const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
     return sim_map_place(s->messages->pool, &s->messages->kinds, key);

@@ -11,6 +11,7 @@
 #include "traces/model/message_fields.h"
 #include "traces/model/repeats/cycle_finder.h"
 #include "traces/model/replies.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/transit.h"
 
 #include <assert.h>
@@ -208,7 +209,7 @@ static void read_send(finder *f, exchange *x, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
     const sim_id node = x->first->node_id, from = m->head.from, to = m->head.to;
-    if (!from || !to || e->as->message.forged) {
+    if (!from || !to || (e->as->message.forged && !trace_is_scripted_refusal(e))) {
         x->is_kept = true; /* it is no ordinary message between two nodes */
         return;
     }

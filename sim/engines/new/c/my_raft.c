@@ -6,6 +6,9 @@
 #include "raft.h"
 #include "sim/outbox.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 /* ---- messages: what the cluster shows, compares and delivers ------------------------------
  */
 
@@ -349,6 +352,21 @@ static void inspect(const void *self, sim_view *out)
     *out = ((const server *)self)->out.view;
 }
 
+/* Any text, which the debugger shows for `:print n1`. */
+static void status(void *self, char *text, size_t capacity)
+{
+    const server *s = self;
+    const raft *r = s->raft;
+    size_t len = (size_t)snprintf(text, capacity, "durable=%" PRIu64 "\n", r->durable);
+    for (int i = 0; r->role == RAFT_LEADER && i < r->servers_n && len < capacity; i++) {
+        const int id = r->servers[i];
+        if (id != r->id)
+            len += (size_t)snprintf(text + len, capacity - len,
+                                    "%s: next=%" PRIu64 " match=%" PRIu64 "\n",
+                                    s->config.names[id], r->next[id], r->match[id]);
+    }
+}
+
 const sim_engine wavetank_engine = {
     .name = "my_raft",
     .version = "0.1",
@@ -372,5 +390,6 @@ const sim_engine wavetank_engine = {
     .installed = installed,
     .can = SIM_CAN_APPLIED,
     .reports = reports,
+    .status = status,
 };
 const uint32_t wavetank_engine_version = SIM_ENGINE_VERSION;

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"fmt"
+
 	"engine/raft"
 	"wavetank"
 	"wavetank/goroutines"
@@ -63,6 +65,9 @@ func (s *server) Status() wavetank.State {
 	status := s.raft.Status()
 	return wavetank.State{Role: wavetank.Role(status.Role), Term: status.Term, Commit: status.Commit}
 }
+
+// StatusText is any text, which the debugger shows for `:print n1`.
+func (s *server) StatusText() string { return fmt.Sprintf("%+v", s.raft.Status()) }
 
 func (s *server) Propose(command []byte) error {
 	if !s.raft.Propose(command) {

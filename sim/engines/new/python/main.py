@@ -50,6 +50,13 @@ class Adapter(observed.Adapter):
         return observed.Memory(library.role, library.term, library.vote, library.leader,
                                library.commit)
 
+    def status(self):
+        """Any text, which the debugger shows for `:print n1`."""
+        library = self.raft
+        peers = library.peers if library.role == "leader" else ()
+        return "\n".join([f"{library.role} term={library.term}", *(
+            f"{peer}: next={library.next[peer]} match={library.match[peer]}" for peer in peers)])
+
     def storage(self):
         store, snapshot = self.raft.store, None
         if store.snapshot:

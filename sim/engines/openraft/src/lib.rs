@@ -320,6 +320,13 @@ impl wavetank::Server for Server {
         }
         Ok(())
     }
+    /// The library's metrics. Their `replication` has only what each peer has confirmed.
+    fn status(&self) -> String {
+        let Some(receiver) = self.raft.as_ref().map(Raft::metrics) else { return String::new() };
+        let metrics = receiver.borrow_watched().to_string();
+        metrics
+    }
+
     fn answer(&mut self, answer: &mut Answer) {
         if !self.has_config {
             return answer.unsupported("run with these timeouts, which openraft rejects");
@@ -388,6 +395,7 @@ pub fn main() {
             "answers",
             "watch_unknown",
             "match",
+            "status",
             "storage_errors",
         ],
         settings: &[

@@ -5,7 +5,7 @@ use protobuf::Message as _;
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot, SnapshotMetadata};
 use raft::util::limit_size;
 use raft::{Error, GetEntriesContext, RaftState, Result, Storage, StorageError};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use wavetank::{Kind, Node};
 
 #[derive(Default)]
@@ -18,6 +18,8 @@ pub struct Disk {
     pub members: ConfState,
     /// Only the newest entry is cached.  The others are fetched if the library can wait for them.
     pub is_slow: bool,
+    /// The library has asked for a snapshot that lists a new member.
+    pub wants_snapshot: Cell<bool>,
     fetching: RefCell<Vec<GetEntriesContext>>,
 }
 
@@ -153,12 +155,12 @@ impl Storage for Disk {
         Ok(self.base().index + self.entries.len() as u64)
     }
 
-    /// Who gets a snapshot that is older than his membership throws it away, and is sent it again
-    /// without end; so there is none until a newer one was taken.
+    /// A member discards a snapshot that does not list it, so this asks for a newer one then.
     fn snapshot(&self, _request_index: u64, to: u64) -> Result<Snapshot> {
         let then = self.base().get_conf_state();
         let members = [&then.voters, &then.voters_outgoing, &then.learners];
         if self.base().index == 0 || !members.iter().any(|ids| ids.contains(&to)) {
+            self.wants_snapshot.set(true);
             return Err(Error::Store(StorageError::SnapshotTemporarilyUnavailable));
         }
         Ok(self.snapshot.clone())

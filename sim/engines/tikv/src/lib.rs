@@ -13,8 +13,8 @@
 //! - With `lease_reads`, all reads use the lease. `conformance` excuses the catalogue's scenario of
 //!   the lease that is lost in a restart, because its `heartbeat` skips the leader's quorum check.
 //!   The scenario in found/ skips no timer.
-//! - A node discards a snapshot that does not list it. A member that joins after a compaction
-//!   therefore waits for the leader's next snapshot.
+//! - A node discards a snapshot that does not list it. So, like TiKV, the leader takes a new one
+//!   for a member that joins after a compaction.
 //! - A scenario can select heartbeats alone as `Heartbeat` and `HeartbeatReply`.
 mod clock;
 mod disk;
@@ -25,6 +25,7 @@ mod members;
 mod messages;
 mod modes;
 mod ready;
+mod status;
 
 use clock::Clock;
 use disk::{to_library, Disk};
@@ -192,6 +193,10 @@ impl wavetank::Server for Server {
         Ok(())
     }
 
+    fn status(&self) -> String {
+        self.describe()
+    }
+
     fn answer(&mut self, answer: &mut Answer) {
         if self.shutting_down {
             return self.save(answer); // a commit index may be waiting for the next write
@@ -204,6 +209,9 @@ impl wavetank::Server for Server {
         self.machine.report(answer);
         if let Some(ticket) = self.finished_change.take() {
             answer.done(ticket);
+        }
+        if self.raft.store().wants_snapshot.take() {
+            answer.want_snapshot();
         }
         self.tell_state(answer);
         self.tell_timers(answer);
@@ -314,6 +322,7 @@ pub fn main() {
             "shutdown",
             "applied",
             "match",
+            "status",
         ],
         ..About::default()
     });

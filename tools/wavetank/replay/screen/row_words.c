@@ -9,6 +9,7 @@
 
 #include "sim/base/memory.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/picture/band_text.h"
 #include "traces/picture/excerpt.h"
 #include "traces/shorthand.h"
@@ -60,6 +61,8 @@ static const char *fate_words(const trace_event *e)
         return " is duplicated";
     if (e->kind == SIM_EVENT_HOLD)
         return e->as->message.due ? " delayed" : " held";
+    if (trace_is_caught(e))
+        return e->as->message.scripted == SIM_SCRIPTED_REFUSE ? ", refused: " : ", ignored: ";
     if (e->kind == SIM_EVENT_DELIVER)
         return e->as->message.ignored ? ", ignored" : "";
     return " lost: ";
@@ -68,7 +71,7 @@ static const char *fate_words(const trace_event *e)
 static void put_message(excerpt *s, const trace_event *e, sim_text *out)
 {
     message x = {.send = trace_send_of(s->t, e)};
-    x.forged = x.send->as->message.forged;
+    x.forged = x.send->as->message.forged && !x.send->as->message.scripted;
     const moment m = {.kind = MOMENT_NODE, .count = 1, .received = &x, .received_last = &x};
     pieces words = {0};
     message_words(s, &m, &words);
@@ -78,6 +81,8 @@ static void put_message(excerpt *s, const trace_event *e, sim_text *out)
         sim_text_put(out, words.at[i].text);
     }
     sim_text_put(out, fate_words(e));
+    if (trace_is_caught(e))
+        sim_text_plain(out, trace_scripted_reason(e), strlen(trace_scripted_reason(e)));
     if (e->kind == SIM_EVENT_DROP)
         sim_text_put(out, trace_loss_words(e->as->message.drop));
 }

@@ -4,6 +4,8 @@
 // Propose, Written and Compact, and then takes what is to be done from Ready.
 package raft
 
+import "fmt"
+
 type Entry struct {
 	Term uint64
 	Data []byte // nil: a new leader's own
@@ -73,6 +75,17 @@ func New(name string, peers []string, term uint64, vote string, snapshot Snapsho
 	}
 	r.durable = r.last().Index
 	return r
+}
+
+// Status describes the server for people.
+func (r *Raft) Status() string {
+	text := fmt.Sprintf("%s term=%d durable=%d\n", r.Role, r.Term, r.durable)
+	if r.Role == "leader" {
+		for _, peer := range r.Peers {
+			text += fmt.Sprintf("%s: next=%d match=%d\n", peer, r.next[peer], r.match[peer])
+		}
+	}
+	return text
 }
 
 func (r *Raft) Ready() Ready {

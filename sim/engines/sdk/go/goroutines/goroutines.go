@@ -79,6 +79,10 @@ type (
 	// library. They then go on, and it must return.
 	Shutdowner = wavetank.Shutdowner
 
+	// StatusTeller gives the debugger the node's state in the library's own terms. It must change
+	// nothing.
+	StatusTeller interface{ StatusText() string }
+
 	// Pacer replaces the binding's rules for timers, for a library whose durations cannot be
 	// configured to fit. The node's clock then moves only when Expire runs it. Expire is the one
 	// method that must not block. The library's own timers are judged only if the adapter also
@@ -135,6 +139,7 @@ func (serverOf[L]) Supports(call string) bool {
 		"snapshot": is[Snapshotter](none), "read": is[Reader](none), "change": is[Changer](none),
 		"transfer": is[Transferrer](none), "campaign": is[Campaigner](none),
 		"step_down": is[StepDowner](none), "shutdown": is[Shutdowner](none),
+		"status": is[StatusTeller](none),
 	}[call]
 }
 

@@ -57,8 +57,9 @@ from ._writes import Disk, Snapshot, State, Storage
 __all__ = ["Adapter", "Memory", "Snapshot", "StateMachine", "Storage", "run"]
 
 _T = TypeVar("_T")
-_ROLES = {plain(role): role for role in ("follower", "pre_candidate", "candidate", "leader",
-                                         "learner")}
+_ROLES = {
+    plain(role): role for role in ("follower", "pre_candidate", "candidate", "leader", "learner")
+}
 
 
 class Memory(NamedTuple):
@@ -126,7 +127,7 @@ class Adapter:
 
         snapshot(index, term)   Take a snapshot now. The entry is the last committed one, and the
                                 state machine has every command up to it.
-        campaign, step_down, shutdown, transfer, read, change, wake, on_stop
+        campaign, step_down, shutdown, transfer, read, change, wake, status, on_stop
                                 As in wavetank.Server. Their results go to `answer`.
 
     The class can also set these attributes:
@@ -200,8 +201,10 @@ class Adapter:
         if command is ...:
             command = field_of(own, "data", missing=...)
         if term is None or not isinstance(command or b"", (bytes, str)):
-            raise Mistake(f"the entry {own!r:.80} lacks `term`, or a `command` that is text; "
-                          "add entry(self, own), which returns a wavetank.Entry")
+            raise Mistake(
+                f"the entry {own!r:.80} lacks `term`, or a `command` that is text; "
+                "add entry(self, own), which returns a wavetank.Entry"
+            )
         return Entry(term, _bytes(command), "command" if command else "noop")
 
     def step(self) -> None:
@@ -252,10 +255,15 @@ def _answer() -> Answer:
 
 def _is_left_unset(error: Exception) -> bool:
     """Whether an object lacks an attribute that its own class uses, so the name is right."""
-    methods = [it for kind in type(getattr(error, "obj", None)).__mro__
-               for it in vars(kind).values() if hasattr(it, "__code__")]
+    methods = [
+        it
+        for kind in type(getattr(error, "obj", None)).__mro__
+        for it in vars(kind).values()
+        if hasattr(it, "__code__")
+    ]
     return not isinstance(getattr(error, "obj", None), Adapter) and any(
-        getattr(error, "name", None) in method.__code__.co_names for method in methods)
+        getattr(error, "name", None) in method.__code__.co_names for method in methods
+    )
 
 
 def _shown(what: str, function: Callable[..., _T], *arguments: Any) -> _T:
@@ -342,8 +350,13 @@ class _Host(wavetank.Server):
         the library gets its turn in step() or wake(), or if the input may be declined."""
         code = getattr(function, "__code__", None)
         has_own_turn = type(self.adapter).step is not Adapter.step or hasattr(self.adapter, "wake")
-        if (code and code.co_name in _NEEDED_INPUTS and not code.co_names and not code.co_freevars
-                and not has_own_turn):
+        if (
+            code
+            and code.co_name in _NEEDED_INPUTS
+            and not code.co_names
+            and not code.co_freevars
+            and not has_own_turn
+        ):
             raise Mistake(f"{code.co_name}() is empty, so the library never gets this input")
 
     # ---- what the adapter shows ----
@@ -352,8 +365,9 @@ class _Host(wavetank.Server):
         if value is None or value == "":
             return ""
         if not isinstance(value, str) or value not in self.node.nodes:
-            raise Mistake(f"{what} is {value!r:.60}, but must be a node's name such as "
-                          f"'{self.node.nodes[0]}'")
+            raise Mistake(
+                f"{what} is {value!r:.60}, but must be a node's name such as '{self.node.nodes[0]}'"
+            )
         return value
 
     def index(self, value: object, what: str) -> int:
@@ -365,15 +379,22 @@ class _Host(wavetank.Server):
             raise Mistake(f"memory() returns {shown!r:.60}, which is no observed.Memory")
         role = _ROLES.get(plain(word_of(shown.role)))
         if not role:
-            raise Mistake(f"the role in memory() is {shown.role!r:.60}, but must be one of "
-                          + ", ".join(_ROLES.values()))
+            raise Mistake(
+                f"the role in memory() is {shown.role!r:.60}, but must be one of "
+                + ", ".join(_ROLES.values())
+            )
         leader = self.name(shown.leader, "the leader in memory()")
-        return Memory(role, number(shown.term, "the term in memory()"),
-                      self.name(shown.vote, "the vote in memory()"),
-                      self.node.name if role == "leader" else leader,
-                      self.index(shown.commit, "the commit index in memory()"), shown.members,
-                      shown.match, self.name(shown.transferring, "`transferring` in memory()"),
-                      shown.deadline)
+        return Memory(
+            role,
+            number(shown.term, "the term in memory()"),
+            self.name(shown.vote, "the vote in memory()"),
+            self.node.name if role == "leader" else leader,
+            self.index(shown.commit, "the commit index in memory()"),
+            shown.members,
+            shown.match,
+            self.name(shown.transferring, "`transferring` in memory()"),
+            shown.deadline,
+        )
 
     def storage(self) -> Storage:
         shown = _shown("storage()", self.adapter.storage)
@@ -382,8 +403,10 @@ class _Host(wavetank.Server):
         number(shown.term, "the term in storage()")
         self.name(shown.vote, "the vote in storage()")
         if not isinstance(shown.snapshot, (Snapshot, type(None))):
-            raise Mistake(f"the snapshot in storage() is {shown.snapshot!r:.60}, which is no "
-                          "observed.Snapshot")
+            raise Mistake(
+                f"the snapshot in storage() is {shown.snapshot!r:.60}, which is no "
+                "observed.Snapshot"
+            )
         term, vote, log, snapshot, first, commit, extra = shown
         shift = 1 - self.adapter.first_index
         if isinstance(log, Mapping):
@@ -405,8 +428,10 @@ class _Host(wavetank.Server):
             raise Mistake(f"entry() returns {entry!r:.80}, which is no wavetank.Entry with bytes")
         number(entry.term, "the term of an entry")
         if entry.kind == "noop" and entry.data:
-            raise Mistake(f"entry() returns a no-op with the data {entry.data!r:.60}, which the "
-                          "disk would not keep; give it as `extra`")
+            raise Mistake(
+                f"entry() returns a no-op with the data {entry.data!r:.60}, which the "
+                "disk would not keep; give it as `extra`"
+            )
         return entry
 
     # ---- what the library calls ----
@@ -448,8 +473,10 @@ class _Host(wavetank.Server):
         else:
             index = self.index(index, "the index in apply()")
         if index is None:
-            raise Impossible(f"apply() gets the command {command!r:.60} without an index, and "
-                             "storage() has never shown it")
+            raise Impossible(
+                f"apply() gets the command {command!r:.60} without an index, and "
+                "storage() has never shown it"
+            )
         self.applied = index
         self.machine.apply(command)
         _answer().applied(index, command, self.digest())
@@ -459,13 +486,21 @@ class _Host(wavetank.Server):
 
     def save_state(self) -> bytes:
         if not self.asked:
-            raise Mistake("save_state() is called, but snapshot() has not asked for it; switch off "
-                          "the library's own schedule of snapshots")
+            raise Mistake(
+                "save_state() is called, but snapshot() has not asked for it; switch off "
+                "the library's own schedule of snapshots"
+            )
         if self.applied > self.asked.last.index:
-            raise Mistake(f"snapshot() has asked for index {self.asked.last.index}, but "
-                          f"save_state() is called after the command at {self.applied}")
-        self.disk.taken = State(self.asked.last, self.asked.data, self.asked.members,
-                                self.machine.save() if self.has_digest else None)
+            raise Mistake(
+                f"snapshot() has asked for index {self.asked.last.index}, but "
+                f"save_state() is called after the command at {self.applied}"
+            )
+        self.disk.taken = State(
+            self.asked.last,
+            self.asked.data,
+            self.asked.members,
+            self.machine.save() if self.has_digest else None,
+        )
         return self.disk.taken.encode()
 
     def load_state(self, encoded: bytes) -> None:
@@ -490,8 +525,9 @@ class _Host(wavetank.Server):
     def timer(self, name: str) -> str | None:
         self.running_timer = ""
         adapter = self.adapter
-        return self.input(adapter.election_timeout if name == "election"
-                          else adapter.heartbeat_timeout)
+        return self.input(
+            adapter.election_timeout if name == "election" else adapter.heartbeat_timeout
+        )
 
     def written(self, last: EntryID) -> None:
         """The library has not waited for this, because its writes are synchronous."""
@@ -528,9 +564,14 @@ class _Host(wavetank.Server):
         memory = self.attempt(self.memory)
         if not memory or last.index <= self.disk.base:
             return "it has that snapshot or a newer one"
-        unapplied = self.disk.log[max(0, self.applied - self.disk.base):last.index - self.disk.base]
-        if memory.commit != last.index or self.applied > last.index or any(
-                entry.kind == "command" for entry in unapplied):
+        unapplied = self.disk.log[
+            max(0, self.applied - self.disk.base) : last.index - self.disk.base
+        ]
+        if (
+            memory.commit != last.index
+            or self.applied > last.index
+            or any(entry.kind == "command" for entry in unapplied)
+        ):
             return "the library's state machine is at another index"
         self.asked = wavetank.Snapshot(last, data, members)
         return self.call("snapshot", last.index + self.adapter.first_index - 1, last.term)
@@ -554,12 +595,23 @@ class _Host(wavetank.Server):
         members = memory.members
         if members is not None and not isinstance(members, Members):
             members = Members(sorted(self.name(it, "a member in memory()") for it in members))
-        answer.state(memory.role, memory.term, memory.vote, memory.leader, memory.commit, members,
-                     memory.transferring)
+        answer.state(
+            memory.role,
+            memory.term,
+            memory.vote,
+            memory.leader,
+            memory.commit,
+            members,
+            memory.transferring,
+        )
         if memory.match is not None and memory.role == "leader":
-            answer.match({name: self.index(index, "a match index in memory()")
-                          for name, index in sorted(memory.match.items())
-                          if name != self.node.name})
+            answer.match(
+                {
+                    name: self.index(index, "a match index in memory()")
+                    for name, index in sorted(memory.match.items())
+                    if name != self.node.name
+                }
+            )
         self.order_messages(answer.fields["do"])
         self.set_timers(memory, answer)
 
@@ -570,8 +622,9 @@ class _Host(wavetank.Server):
         for end in range(len(actions) + 1):
             if end == len(actions) or actions[end]["do"] != "send":
                 if end - start > 1:
-                    actions[start:end] = sorted(actions[start:end],
-                                                key=lambda send: self.node.id(send["to"]))
+                    actions[start:end] = sorted(
+                        actions[start:end], key=lambda send: self.node.id(send["to"])
+                    )
                 start = end + 1
 
     def set_timers(self, memory: Memory, answer: Answer) -> None:
@@ -597,23 +650,36 @@ class _Host(wavetank.Server):
         self.running_timer = timer
 
 
-def _engine(name: str, version: str, adapter: type[Adapter],
-            **declarations: Any) -> tuple[wavetank.About, type[_Host]]:
+def _engine(
+    name: str, version: str, adapter: type[Adapter], **declarations: Any
+) -> tuple[wavetank.About, type[_Host]]:
     """The greeting, and a Server that has exactly the adapter's optional functions."""
+
     def passed_on(call: str) -> Callable[..., str | None]:
         return lambda host, *arguments: host.call(call, *arguments)
 
     names = Names(adapter.names, adapter.first_index)
-    functions = {call: _Host.take_snapshot if call == "snapshot" else passed_on(call)
-                 for call in (*wavetank.OPTIONAL, "wake", "propose_with_ticket")
-                 if getattr(adapter, call, None)}
+    functions = {
+        call: _Host.take_snapshot if call == "snapshot" else passed_on(call)
+        for call in (*wavetank.OPTIONAL, "wake", "propose_with_ticket")
+        if getattr(adapter, call, None)
+    }
+    if getattr(adapter, "status", None):
+        functions["status"] = lambda host: host.adapter.status()
     can = tuple(dict.fromkeys(("applied", *declarations.pop("can", ()))))
     cannot = tuple(declarations.pop("cannot", ()))
     offered = [request for request in wavetank.REQUESTS if getattr(adapter, request, None)]
     if any(request not in adapter.forwards for request in offered):
         cannot += ("forwards",)
-    about = wavetank.About(name, version, names.declared, can=can, cannot=cannot,
-                           synchronous_writes=True, **declarations)
+    about = wavetank.About(
+        name,
+        version,
+        names.declared,
+        can=can,
+        cannot=cannot,
+        synchronous_writes=True,
+        **declarations,
+    )
     return about, type("Host", (_Host,), {"adapter_class": adapter, "names": names, **functions})
 
 

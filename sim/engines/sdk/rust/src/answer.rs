@@ -208,6 +208,10 @@ impl Answer {
         self.open("{\"do\":\"compact\"").add(",\"last\":", last);
         self.storing_action_end = Some(self.line.len());
     }
+    /// Asks for a call of `Server::snapshot`, because the last snapshot does not serve a peer.
+    pub fn want_snapshot(&mut self) {
+        self.open("{\"do\":\"want_snapshot\"");
+    }
     /// The next [`sync`](super::sync) of this call stands here, so earlier messages do not wait
     /// for it.
     pub fn synced(&mut self) {

@@ -81,6 +81,11 @@ pub trait Server {
     fn stored(&mut self) -> Option<super::Disk> {
         None
     }
+    /// The node's state in the library's own terms, for the debugger. It must change nothing, and
+    /// no `answer` follows.
+    fn status(&self) -> String {
+        String::new()
+    }
     /// The time of `Answer::wake_at` has come.
     fn wake(&mut self) -> Done {
         Ok(())

@@ -46,6 +46,10 @@ impl Declared {
         self.try_call("read", || server.read(1, false));
         self.try_call("change", || server.change(1, "leave", "", Members::default()));
         self.try_call("snapshot", || server.snapshot(snapshot));
+        self.try_call("status", || match server.status().is_empty() {
+            true => unimplemented_call(),
+            false => Ok(()),
+        });
         self.try_call("force_config", || {
             S::force_config(node.clone(), node.members.clone(), &mut Answer::default())
         });

@@ -50,7 +50,7 @@ public final class About {
      * Features: lease_read, mirrors_memory, follower_reads, learners, demote, joint, pre_vote,
      * check_quorum, forged, disruption_guard, busy, concurrent_shutdown, applied, answers,
      * watch_unknown, timers, match, force_config, storage_errors, own_files, syncs, folder_syncs,
-     * calls.
+     * calls, status.
      * Limits that it keeps: batch_max, batch_bytes_max, pipeline_max, inflight_bytes_max, log_max,
      * catch_up_rounds.
      * <!-- generated:end -->

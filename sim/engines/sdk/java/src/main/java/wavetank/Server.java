@@ -40,6 +40,11 @@ public interface Server {
 
     // Write these as well if your library can do it. Wavetank uses each that you write.
 
+    /** The node's state in the library's own terms, for the debugger. It must change nothing. */
+    default String status() {
+        throw new UnsupportedOperationException("status");
+    }
+
     // generated:calls
 
     /** Start an election now. */

@@ -215,6 +215,7 @@ public final class Wavetank {
                     about.forgetRun.run();
                 }
                 case "force_config" -> forceConfig(call, answer);
+                case "status" -> answer.fields.put("status", servers.get(node).status());
                 case "start" -> {
                     observations.put(node, current);
                     files.put(node, call.text("folder").isEmpty() ? null : new OwnFiles(call.text("folder")));
