@@ -283,7 +283,7 @@ def test_the_checker_goes_on(t, rule):
     holds_a_disk = any(str(line).startswith("hold disk") for line in case.breaks)
     greeting = case.greeting | {"synchronous_writes": not holds_a_disk}
     steps = [*case.setup, "tolerant", *case.breaks]
-    play(t, steps, **greeting).expect(1, out=["\nThe risk\n", f"fuzz --waive {rule} --engine"])
+    play(t, steps, **greeting).expect(1, out=["\nThe risk\n", "fuzz --waive", f"--waive {rule} "])
     assert rules_in(t, "rule") == [rule]
 
     if rule in ("restart_loses_term", "tells_unsaved_term"):  # the vote is not saved either

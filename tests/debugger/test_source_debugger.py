@@ -284,7 +284,7 @@ def test_each_obstacle_has_a_message_that_says_what_to_do(t, plugin):
     )
     debug(t, plugin, "").expect(2, err=["no failure", "--at"])
     debug(t, plugin, "", "--step").expect(2, err=":debug")
-    debug(t, "native", "", delivery).expect(2, err="give it with --engine")
+    debug(t, "native", "", delivery).expect(2, err="a finished run of 'my_raft")
     debug(t, compile_plugin(t.folder), "", delivery).expect(2, err=["no debug information", "-g"])
     mixed = debug(
         t,

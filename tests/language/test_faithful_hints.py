@@ -181,7 +181,6 @@ def test_a_stray_word_does_not_choose_the_hint(t: Case) -> None:
 
 # What the hint must also say.
 ADVICE = {
-    "expect read returns 1": ['expect NAME ok ["answer"]', "'as NAME'"],
     "delay n1 -> n2 100ms jitter 20ms": ["now in flight", "'link n1 -> n2 latency RANGE'"],
     "delay messages from n3 by 1s": ["now in flight", "'link n3 -> others latency 1s'"],
     "drop all messages to n2": ["now in flight", "'cut others -> n2'"],

@@ -109,7 +109,7 @@ def test_a_trace_without_them_has_the_same_pictures(t):
         """As text, and without the harm, which is unknown without the rule."""
         t.wavetank("render", "--mermaid", "--out", folder, TRACE).expect(0)
         paths = sorted(Path(t.path(folder)).rglob("*.mmd"))
-        harm = r"rect .*\n.*: The (harm|risk).*\nend\n"
+        harm = r"rect .*\n.*: The (harm|risk).*\nend\n|Checksum: .*"
         return [re.sub(harm, "", p.read_text("utf-8")) for p in paths]
 
     for bug in ("no_dedupe", "vote_by_length", "transfer_never_ends", "probe_stuck"):

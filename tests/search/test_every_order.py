@@ -153,7 +153,7 @@ def test_mistakes_are_refused(t):
     failing = RACE + "expect n1 leader\n"
     search(t, failing, "--found", ".").expect(2, out="would overwrite")
     check(t.read("x.scenario") == failing, "the scenario was changed")
-    search(t, failing, "--found", "x.scenario").expect(4)
+    search(t, failing, "--found", "x.scenario").expect(2, err="takes a folder")
     search(t, failing, "--drops", "many").expect(2, err="--drops")
     search(t, failing, "--seeds", "1..2").expect(2, err="cannot be combined")
     t.wavetank("run", "--crashes", "1", "x.scenario").expect(2, err="needs --every-order")

@@ -259,4 +259,4 @@ def test_bad_options_are_refused(t):
         t.wavetank("fuzz", *options.split()).expect(2, err=options.split()[0])
     t.wavetank("fuzz", "--known", "absent").expect(4, err="absent")
     t.wavetank("fuzz", t.scenario("bad.scenario", "cluster 3\ncrash n7\n")).expect(2, err="'n7'")
-    t.wavetank("fuzz", "--shard", "1/2", "--found", "bad.scenario").expect(4)
+    t.wavetank("fuzz", "--shard", "1/2", "--found", "bad.scenario").expect(2, err="takes a folder")

@@ -40,7 +40,7 @@ def test_an_interrupt_before_the_search_names_the_file_that_runs(t, engine):
     t.scenario("known/a.scenario", "cluster 1\n")
     t.scenario("known/b.scenario", "cluster 12\n")
     code, out, err = interrupt(t, *engine)
-    assert code == 130 and not out
+    assert code == 130 and '"result":"interrupted"' in out
     assert "interrupted in the first run of known/b.scenario; nothing was written" in err
 
 
