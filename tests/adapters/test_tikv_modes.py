@@ -71,7 +71,7 @@ def test_each_mode_has_its_effect(t):
 
 def test_ticks_decide_all_timeouts_while_time_flows(t):
     commands = """option check_quorum on; await leader within 1s; advance 1s
-        partition n1 | n2 | n3; advance 1s; expect no leader"""
+        partition n1 | n2 | n3 | others; advance 1s; expect no leader"""
     calls = {
         line["call"] for line in exchange(t, "ticks", commands) if line.get("node", "n4") != "n4"
     }

@@ -70,7 +70,7 @@ def test_a_forwarded_write_may_be_dropped_behind_that_of_another_client(t):
 
 
 def test_no_transfer_is_demanded_to_a_node_that_has_a_change_to_apply(t):
-    script = """cluster 2; option modes "background"; preset elected n2; reconfigure n2; settle
+    script = """cluster 2; tolerant; option modes "background"; preset elected n2; reconfigure n2; settle
         heartbeat n2; settle; reconfigure n1 n2; elect n2; transfer n2 -> n1 as probe
         await n1 leader within 5s"""
     path = t.scenario("known/x.scenario", script.replace(";", "\n"))
