@@ -3,6 +3,7 @@
 With WHOLE_RUNS=all, they read every bundled scenario instead of a sample.  STORY_SEEDS chooses the
 random runs, such as 1..200."""
 
+import json
 import os
 from collections import Counter
 from pathlib import Path
@@ -63,6 +64,22 @@ def test_random_runs_are_told_truly(t):
     look_at(sorted(map(str, Path(t.folder).rglob("*.svg"))))
     print(f"# {dict(total)}")
     assert total["one row"] and total["entry arrow"] and total["a late message says so"]
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(3600)
+def test_each_rule_that_catches_a_message_has_its_reason_in_the_story(t):
+    wrong = []
+    for seed in range(FIRST, LAST + 1):
+        scenario = t.write("a.scenario", random_scenarios.with_reactions(seed).text())
+        t.wavetank("run", "-q", "--out", str(seed), scenario)
+        trace = t.path(f"{seed}/json/a.trace.jsonl")
+        rows = "\n".join(text for _, text in rows_of_story(write_story(trace)))
+        events = map(json.loads, Path(trace).read_text().splitlines())
+        told = {f'{e["node"]} {e["scripted"]}s it: "{e["ignored"]}"' for e in events if "rule" in e}
+        wrong += [f"seed {seed}: no row has {x}" for x in told if x not in rows]
+        wrong += [f"seed {seed}: {x}" for x in judge_story(trace)[0][:2]]
+    check_none(wrong[:40])
 
 
 @pytest.mark.parametrize(
