@@ -32,7 +32,7 @@ def test_not_can_follow_one_node(t):
     run(t, *start, "expect n2 not leader").expect(0)
     run(t, *start, "expect n1 not leader").expect(1, out="not n1 leader")
     for unclear in ("n1 n2 not leader", "n2 not leader term 1", "n2 term 6 not leader"):
-        run(t, *start, "expect " + unclear).expect(2, err="expect not NODE CONDITION")
+        run(t, *start, "expect " + unclear).expect(2, err="'not' before the nodes")
 
 
 @pytest.mark.slow

@@ -113,7 +113,10 @@ COMMANDS: dict[str, list[str] | str] = {
     "campaign": [f"{LEARNER}; !campaign n4; settle"],
     "preempt": ['cluster 3; !preempt n1 at "nowhere:1"'],
     "proceed": "it only ensures that no thread is stopped, as a plain `heal` does for cuts",
-    "elect": [f"{NO_LEADER}; !elect n1"],
+    "elect": [
+        f"{NO_LEADER}; !elect n1",
+        "cluster 3; option check_quorum on; elect n1; isolate n1; elect n2; !elect n1",
+    ],
     "step_down": [f"{LED}; !step_down n2"],
     "transfer": [f"{LED}; !transfer n2 -> n3; settle", f"{LEARNER}; !transfer n1 -> n4; settle"],
     "add": [

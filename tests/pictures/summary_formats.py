@@ -117,10 +117,10 @@ def wordings(text, messages):
 
 
 def without_citations(text):
-    text = re.sub(r" (until|because) (?:line|event)s? \d+", r" \1 a step", text)
+    text = re.sub(r" (until|because|since) (?:line|event)s? \d+", r" \1 a step", text)
     text = re.sub(r" \((?:line|event)s? \d[\d, and]*\)", "", text)
-    text = re.sub(r"(,| at| in| of| since) (?:line|event)s? \d+([\d, and]*(?=\)))?", "", text)
-    return text.replace("until a later step", "until a step")
+    text = re.sub(r"(,| at| in| of) (?:line|event)s? \d+([\d, and]*(?=\)))?", "", text)
+    return re.sub("(a later|an earlier) step", "a step", text)
 
 
 def differences(svg, printed, messages=None):

@@ -124,6 +124,23 @@ def test_a_folder_and_a_summary_have_no_story(t):
             'propose n1 "add 50"\ncrash n1\nsettle\nelect n2\nrestart n1\n',
             "AppendEntries n1 → n2 T1 +2@1 (sent before n1 crashed)",
         ),
+        (
+            'propose n1 "add 50"\nduplicate n1 -> n3\ndeliver n1 -> n3\ndelay n1 -> n3 30ms\n',
+            "delayed: AppendEntries n1 → n3 ~ AppendEntries n1 → n3 T1 +2@1 delayed duplicate (sent",
+        ),
+        ('propose n1 "add 50"\ncorrupt n1 -> n2\nsettle\n', "n1 → n2 T1 +2@1 · lost: corrupt"),
+        (
+            'request ann "add 50" to n1\ndrop n1 -> ann\nsettle\n',
+            "n1: its answer to ann is lost",
+        ),
+        (
+            'hold disk n2\npropose n1 "add 50"\nsettle\nrelease disk n2\nsettle\n',
+            "AppendEntriesReply n2 → n1 ok match 2 (it has waited for the disk)",
+        ),
+        (
+            'disk n2 slow 40ms\npropose n1 "add 50"\nadvance 45ms\n',
+            "AppendEntriesReply n2 → n1 ok match 2 (it has waited for the disk)",
+        ),
         ("transfer n1 -> n2\nsettle\n", "TimeoutNow n1 → n2 T1 · n2 campaigns"),
         (
             "isolate n3\nadvance 5ms\ncut n1 -> n2\nadvance 60ms\nheal\n",

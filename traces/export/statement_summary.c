@@ -78,7 +78,7 @@ static bool add_summary_arrows(builder *b, const summary_row *row)
     const int32_t hub = b->s->column_of[row->arrows.hub];
     if (hub < 0)
         return false;
-    if (row->arrows.ends_piece)
+    if (row->arrows.ends_piece || (b->s->options.story && row->arrows.lost))
         return add_message_arrows(b, row, hub);
     const column_span peers = span_of(b->s, row->arrows.peers);
     const int32_t left = length_min(peers.first, hub);

@@ -116,12 +116,13 @@ void figure_add_columns(excerpt *s)
 /* After these, the sentence needs other words in the place of the number. */
 #define UNTIL   " until "
 #define BECAUSE " because "
+#define SINCE   " since "
 
 /* The length of " (line 6)", ", line 6" or " at event 12" at the start of the text, or 0. */
 static size_t citation_bytes(const char *text)
 {
-    static const char *const leads[] = {" (",   ", ",      " at ", " in ",
-                                        " of ", " since ", UNTIL,  BECAUSE};
+    static const char *const leads[] = {" (",   ", ",  " at ", " in ",
+                                        " of ", SINCE, UNTIL,  BECAUSE};
     static const char *const nouns[] = {"line ", "lines ", "event ", "events "};
     const char *at = text;
     for (size_t i = 0; at == text && i < sizeof leads / sizeof *leads; i++)
@@ -146,6 +147,8 @@ const char *figure_without_numbers(excerpt *s, const char *text)
         sim_text_add(&out, text, !bytes);
         sim_text_put(&out, bytes && sim_starts_with(text, UNTIL) ? UNTIL "a later step" : "");
         sim_text_put(&out, bytes && sim_starts_with(text, BECAUSE) ? BECAUSE "a step" : "");
+        sim_text_put(&out,
+                     bytes && sim_starts_with(text, SINCE) ? SINCE "an earlier step" : "");
         text += bytes ? bytes : 1;
     }
     return sim_arena_keep(&s->arena, &out);

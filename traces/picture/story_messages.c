@@ -51,6 +51,8 @@ static void say_lateness(const teller *w)
     const trace_event *end = told->ends[0];
     const trace_event *send = trace_send_of(w->s->t, end);
     const bool is_late = told->is_late;
+    if (told->has_waited_for_disk)
+        say(w, LOOK_DIM, "(it has waited for the disk)");
     if (told->ends_n > 1 || !(is_late || told->outlasted))
         return;
     const bool has_time = is_late && !w->s->t->imported; /* a log's clock starts anywhere */

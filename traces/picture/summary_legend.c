@@ -35,6 +35,7 @@ typedef enum legend_item {
     EVIDENCE,
     UNCOMMITTED,
     COMMITTED,
+    ONE_WAY,
     REPLIES,
     FOLDED,
     FOLDED_BRIEFLY,
@@ -73,6 +74,7 @@ static const char *const texts[LEGEND_ITEMS] = {
     [EVIDENCE] = "red in a log: evidence",
     [UNCOMMITTED] = "faint: not committed",
     [COMMITTED] = "underlined: committed",
+    [ONE_WAY] = "››: only this way works",
     [REPLIES] = "dashed arrow: reply",
     [FOLDED] = STORY_LEGEND,
     [FOLDED_BRIEFLY] = "routine messages are folded",
@@ -168,6 +170,18 @@ static int32_t draw_items(const layout *l, const bool *has, sim_text *o, int32_t
     return height;
 }
 
+static bool has_one_way_cut(const layout *l, int32_t from, int32_t to)
+{
+    for (int32_t i = from; i < to; i++) {
+        const server_cuts *cuts = l->rows[i].cuts;
+        for (sim_id id = 1; cuts && id <= l->s->t->header.nodes_n; id++)
+            for (sim_id peer = 0; (peer = sim_next(cuts[id].inside, peer));)
+                if (!sim_has(cuts[peer].inside, id))
+                    return true;
+    }
+    return false;
+}
+
 int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text *o, int32_t y)
 {
     bool has[LEGEND_ITEMS] = {false};
@@ -182,6 +196,7 @@ int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text 
             find_row(l, l->rows[i].moments, has);
     }
     has[VARIANT] = has[ENTRY] && l->s->variants.n;
+    has[ONE_WAY] = l->s->options.story && has[CUT_LINK] && has_one_way_cut(l, from, to);
     if (l->s->options.story && !l->s->t->imported)
         has[l->compact ? FOLDED_BRIEFLY : FOLDED] = true;
     if (l->s->options.story && layout_is_slide(l))

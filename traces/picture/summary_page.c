@@ -461,7 +461,9 @@ static void draw_side(page *p, const summary_row *row, const char *css, const ch
             end = l->x[i];
             svg_circle(o, css, end, y, PEER_RADIUS);
         } else {
-            end = l->x[i] - (side * 2 * PX);
+            const bool has_box = row->arrows.ends_piece && has_any(l, i, row->sign.nodes) &&
+                                 summary_sign_kind(l, &row->sign) == SIGN_BOX;
+            end = l->x[i] - (side * (has_box ? summary_box_width(&row->sign) / 2 : 2 * PX));
             draw_arrow_end(o, row, css, (stroke){l->x[hub], y, end, y});
         }
     }

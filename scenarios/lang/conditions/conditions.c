@@ -70,7 +70,7 @@ static bool is_node_condition(const lang_token *t)
 static bool misplaced_not(lang_parser *p, const lang_token *t)
 {
     return lang_mistake(p, t,
-                        "write it before each node: expect not NODE CONDITION and not NODE CONDITION",
+                        "for none of them, write 'not' before the nodes",
                         "'not' after a node goes with one node and one condition");
 }
 

@@ -112,6 +112,7 @@ void lang_watch_sync(lang_run *r, const lang_args *a);
 void lang_watch_shutdown(lang_run *r, const lang_args *a);
 void lang_watch_restart(lang_run *r, const lang_args *a);
 void lang_watch_election(lang_run *r, const lang_args *a);
+void lang_watch_victory(lang_run *r, const lang_args *a);
 void lang_watch_drift(lang_run *r, const lang_args *a);
 void lang_watch_app(lang_run *r, const lang_args *a);
 

@@ -318,6 +318,41 @@ void lang_watch_election(lang_run *r, const lang_args *a)
                                       .mark = term_and_messages(r, r->node)});
 }
 
+/* mark: the term that it led before, or 0.  to: gets the leader of a later term. */
+static lang_progress review_victory(lang_run *r, lang_watch *w)
+{
+    const sim_view *own = sim_view_of(r->t, w->node);
+    if (own->role != SIM_LEADER || own->term != w->mark)
+        return LANG_ACTED;
+    for (sim_id id = 1; id <= sim_nodes(r->t); id++) {
+        const sim_view *other = sim_view_of(r->t, id);
+        if (other->role == SIM_LEADER && other->term > own->term)
+            w->to = sim_one(id);
+    }
+    return w->to ? LANG_OVER : LANG_ACTED;
+}
+
+static lang_miss explain_victory(lang_run *r, const lang_watch *w)
+{
+    const char *node = lang_name(r, w->node);
+    return (lang_miss){lang_format(&r->out->arena,
+                                   "%s won no election: it still leads its old term, and %s "
+                                   "leads a later one",
+                                   node, lang_name(r, sim_next(w->to, 0))),
+                       "to let it catch up, write 'heal' and 'converge' before it"};
+}
+
+void lang_watch_victory(lang_run *r, const lang_args *a)
+{
+    static const lang_effect won = {.review = review_victory, .explain = explain_victory};
+    (void)a;
+    for (sim_id id = 0; (id = sim_next(r->nodes, id));) {
+        const sim_view *v = sim_view_of(r->t, id);
+        if (v->role == SIM_LEADER)
+            lang_watch_effect(r, watch_of_node(r, &won, id, v->term));
+    }
+}
+
 /* A timer that a line fires moves the clocks too.  Those of `converge` are not what is meant.
  */
 static lang_progress review_drift(lang_run *r, lang_watch *w)

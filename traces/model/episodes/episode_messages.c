@@ -23,6 +23,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/scripted_steps.h"
+#include "traces/model/typed_fields.h"
 
 #include <stdlib.h>
 
@@ -47,7 +48,8 @@ typedef struct message_survey {
     sim_pool *pool;
     sim_map kinds; /* of told_kind */
     struct {
-        const trace_event *stopped_or_started, *outdated; /* the latest of each, or NULL */
+        /* The latest of each, or NULL. */
+        const trace_event *stopped_or_started, *outdated, *disk_released;
         uint64_t voted_term;
         sim_set told_votes; /* for this node, in that term */
     } nodes[SIM_NODES_MAX + 1];
@@ -110,6 +112,19 @@ static bool is_tampered_with(const episode_survey *s, const trace_event *e)
            s->messages->was_held[trace_envelope_of(e)->send];
 }
 
+/* Whether it is a reply that a slow or held disk has kept back. */
+static bool has_waited_for_disk(const episode_survey *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    const trace_event *send = trace_send_of(s->t, e);
+    const trace_event *released = s->messages->nodes[m->head.from].disk_released;
+    const bool is_slow = trace_model_fault(s->model, TRACE_FAULT_DISK_SLOW, m->head.from, 0);
+    const trace_event *request =
+        m->reply && (released || is_slow) ? trace_delivery_behind(s->t, send) : NULL;
+    return request && ((released > request && released < send) ||
+                       (is_slow && send->at_us - request->at_us > LATE_US));
+}
+
 /* A snapshot's reply says no until the last chunk has arrived. */
 static bool is_refusal(const trace_envelope *m)
 {
@@ -152,10 +167,11 @@ static bool matters(const episode_survey *s, const trace_event *e)
     if (trace_send_of(s->t, e)->as->message.scripted == SIM_SCRIPTED_INJECT)
         return true;
     if (e->kind == SIM_EVENT_DROP)
-        return leaves_request_waiting(s, e);
+        return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e);
     /* A load always has messages on their way, and some that are refused. */
     return is_tampered_with(s, e) ||
-           (!s->messages->has_load && (outlasted_lifecycle(s, e) || is_refusal(m)));
+           (!s->messages->has_load &&
+            (outlasted_lifecycle(s, e) || is_refusal(m) || has_waited_for_disk(s, e)));
 }
 
 /* ---- a message ---- */
@@ -183,6 +199,7 @@ static trace_episode_message facts_of(const episode_survey *s, const trace_event
         .outlasted = lifecycle
                          ? lifecycle
                          : later_than(send, s->messages->nodes[m->head.from].outdated, NULL),
+        .has_waited_for_disk = has_waited_for_disk(s, e),
         .is_late = e->at_us - send->at_us > LATE_US,
         .is_on_slow_link = trace_model_fault(s->model, TRACE_FAULT_OWN_LATENCY, m->head.from,
                                              m->head.to) != NULL,
@@ -235,7 +252,8 @@ static bool can_share(const episode_survey *s, const trace_episode_message *mess
     const bool is_plain = !is_tampered_with(s, first) && !is_tampered_with(s, e) &&
                           !message->outlasted && !own.outlasted && !message->is_late &&
                           !own.is_late;
-    return is_plain && m->reply && message->is_reason_told == own.is_reason_told &&
+    return is_plain && m->reply && message->has_waited_for_disk == own.has_waited_for_disk &&
+           message->is_reason_told == own.is_reason_told &&
            sim_equals(trace_or_empty(first->as->message.ignored),
                       trace_or_empty(e->as->message.ignored));
 }
@@ -248,7 +266,7 @@ static size_t chapter_of(const episode_survey *s)
     for (; survey->places_seen < s->out->n; survey->places_seen++) {
         const trace_episode_kind kind = s->out->at[survey->places_seen].kind;
         if (kind == TRACE_EPISODE_FAULT || kind == TRACE_EPISODE_ELECTION ||
-            kind == TRACE_EPISODE_SECTION)
+            kind == TRACE_EPISODE_MESSAGES || kind == TRACE_EPISODE_SECTION)
             survey->chapter = survey->places_seen + 1;
     }
     survey->places_seen = s->out->n; /* a preset's episode can be taken back */
@@ -333,6 +351,8 @@ static void note_event(episode_survey *s, const trace_event *e)
     if (e->kind >= SIM_EVENT_CRASH && e->kind <= SIM_EVENT_RESUME)
         survey->nodes[e->node_id].stopped_or_started = e;
     const bool steps_down = e->kind == SIM_EVENT_ROLE && trace_node_leads(&s->before);
+    if (trace_disk_op(e) == SIM_DISK_OP_RELEASED)
+        survey->nodes[e->node_id].disk_released = e;
     if (e->kind == SIM_EVENT_TERM || steps_down)
         survey->nodes[e->node_id].outdated = e;
     const bool is_write = e->kind == SIM_EVENT_DISK && e->as->disk.write;
@@ -346,6 +366,8 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
     if (!s->messages)
         return;
     note_event(s, e);
+    if (e->kind == SIM_EVENT_NOTE && e->as->text.lost_answer)
+        episode_add_turning_point(s, TRACE_EPISODE_ACT, e);
     /* What the script drops has an episode of episode_faults.c. */
     if (!ends_message(e) ||
         (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT))
