@@ -86,12 +86,21 @@ static const char *part_of_name(const char *word, const char *const *names, size
     return NULL;
 }
 
+/* `uncrash` and `nonleader` are near the word that they deny. */
+static bool says_opposite(const char *word, const char *name)
+{
+    return (sim_starts_with(word, "un") && *name != 'u') ||
+           (sim_starts_with(word, "non") && *name != 'n');
+}
+
 const char *lang_hint_nearest(lang_parser *p, const lang_token *t, const char *const *names,
                               size_t n, const char *otherwise)
 {
     const char *nearest = sim_text_nearest(t->text, names, n);
     if (!nearest)
         nearest = part_of_name(t->text, names, n);
+    if (nearest && says_opposite(t->text, nearest))
+        nearest = NULL;
     p->similar.name = nearest;
     p->similar.has_rival = false;
     for (size_t i = 0; nearest && i < n; i++)

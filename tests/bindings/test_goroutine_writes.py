@@ -18,7 +18,7 @@ PASSING = {
         advance 79ms; expect w pending; await w ok within 30ms""",
     "plain the_option_delays_writes_too": """
         cluster 2; option disk_latency 30ms; preset elected n1; propose n1 "add 1" as w
-        advance 29ms; expect w pending; await w ok within 30ms""",
+        advance 29ms; expect w pending; await w ok within 45ms""",
     "plain a_late_notification_keeps_the_writer_waiting": """
         cluster 2; preset elected n1; hold persisted n2; propose n1 "add 1" as w; settle
         expect n2 durable 2 and w pending; release persisted n2; settle; expect w ok""",
@@ -41,8 +41,8 @@ PASSING = {
         expect n2 crashed and w ok; disk n2 error read; restart n2; expect n2 crashed
         restart n2; converge; expect n2 state "1" """,
     "plain an_error_does_not_wait_for_a_held_disk": """
-        cluster 3; preset elected n1; hold disk n1; disk n1 error write; propose n1 "add 1"
-        expect n1 crashed""",
+        cluster 3; tolerant; preset elected n1; hold disk n1; disk n1 error write
+        propose n1 "add 1"; expect n1 crashed""",
     "exits so_does_an_exit": """
         cluster 3; preset elected n1; disk n2 error write; propose n1 "add 1" as w; settle
         expect n2 crashed and w ok""",

@@ -293,3 +293,21 @@ def test_a_letter_that_is_not_the_site_of_that_name_is_a_mistake(t, sites, patte
 def test_a_hint_says_what_it_does_not_keep(t: Case, line: str, words: str) -> None:
     (hint,) = hints(t, f"{RUNNING}{line}\n")
     assert words in hint
+
+
+@pytest.mark.parametrize(
+    ("line", "wrong"),
+    [
+        ("uncrash n1", "'crash'"),
+        ("expect n2 unpaused", "'paused'"),
+        ("expect n2 nonleader", "'leader'"),
+    ],
+)
+def test_no_hint_offers_the_word_that_was_denied(t, line, wrong):
+    t.wavetank("check", t.write("a.scenario", f"cluster 3\n{line}\n")).expect(2, not_err=wrong)
+
+
+def test_reconnect_may_mean_one_link_and_is_not_corrected(t):
+    text = "cluster 3\ncut n1 <-> n2 n3\nreconnect n1 n2\n"
+    t.wavetank("check", "--fix", t.write("a.scenario", text)).expect(2)
+    assert t.read("a.scenario") == text

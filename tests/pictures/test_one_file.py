@@ -165,3 +165,16 @@ def test_run_uses_a_folder_that_is_named_like_a_picture(t):
     os.mkdir(t.path("x.svg"))
     t.wavetank("run", "--svg", "x.scenario", "-o", "x.svg").expect(0)
     assert os.listdir(t.path("x.svg/svg"))
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "render --jar a.jar -o x.svg",
+        "render --width 500 -o x.csv",
+        "render --theme dark -o x.csv",
+        "run --junit-strict",
+    ],
+)
+def test_an_option_without_effect_is_refused(t, words):
+    t.wavetank(*words.split(), t.write("x.scenario", STORY)).expect(2, err=words.split()[1])

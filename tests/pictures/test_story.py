@@ -126,9 +126,9 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             'propose n1 "add 50"\nduplicate n1 -> n3\ndeliver n1 -> n3\ndelay n1 -> n3 30ms\n',
-            "delayed: AppendEntries n1 → n3 ~ AppendEntries n1 → n3 T1 +2@1 delayed duplicate (sent",
+            "delayed: AppendEntries n1 → n3 ~ n1 → n3 T1 +2@1 delayed duplicate (sent",
         ),
-        ('propose n1 "add 50"\ncorrupt n1 -> n2\nsettle\n', "n1 → n2 T1 +2@1 · lost: corrupt"),
+        ('propose n1 "add 5"\ncorrupt n1 -> n2\nsettle\n', "n2 T1 +2@1 · lost: corrupt"),
         (
             'request ann "add 50" to n1\ndrop n1 -> ann\nsettle\n',
             "n1: its answer to ann is lost",

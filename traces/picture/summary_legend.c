@@ -174,7 +174,7 @@ static bool has_one_way_cut(const layout *l, int32_t from, int32_t to)
 {
     for (int32_t i = from; i < to; i++) {
         const server_cuts *cuts = l->rows[i].cuts;
-        for (sim_id id = 1; cuts && id <= l->s->t->header.nodes_n; id++)
+        for (sim_id id = 1; cuts && id <= (sim_id)l->s->t->header.nodes_n; id++)
             for (sim_id peer = 0; (peer = sim_next(cuts[id].inside, peer));)
                 if (!sim_has(cuts[peer].inside, id))
                     return true;

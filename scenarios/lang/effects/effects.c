@@ -64,7 +64,7 @@ static lang_watched_line *find_or_add_line(lang_run *r, lang_watched_line like)
     line = sim_arena_take(arena, sizeof *line);
     *line = like;
     e->lines = sim_pool_grow(arena->pool, e->lines, &e->lines_capacity, e->lines_n + 1,
-                             sizeof *e->lines);
+                             sizeof(lang_watched_line *));
     e->lines[e->lines_n++] = line;
     sim_map_item *place = sim_map_place(arena->pool, &e->places, like.key);
     place->value = e->lines_n;

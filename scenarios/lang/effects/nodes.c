@@ -324,7 +324,7 @@ static lang_progress review_victory(lang_run *r, lang_watch *w)
     const sim_view *own = sim_view_of(r->t, w->node);
     if (own->role != SIM_LEADER || own->term != w->mark)
         return LANG_ACTED;
-    for (sim_id id = 1; id <= sim_nodes(r->t); id++) {
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(r->t); id++) {
         const sim_view *other = sim_view_of(r->t, id);
         if (other->role == SIM_LEADER && other->term > own->term)
             w->to = sim_one(id);

@@ -40,7 +40,7 @@ static void note_ignored_option(lang_run *r, const char *name, const char *why)
 
 static bool delays_notifications(const lang_run *r)
 {
-    for (sim_id id = 1; id <= sim_nodes(r->t); id++)
+    for (sim_id id = 1; id <= (sim_id)sim_nodes(r->t); id++)
         if (sim_node_options_of(r->t, id)->persisted_latency.high)
             return true;
     return false;

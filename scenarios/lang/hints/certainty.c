@@ -41,7 +41,7 @@ static const struct {
     {"partition", "split netsplit network-partition"},
     {"isolate", "disconnect disconnect-node unplug cut-off"},
     {"cut", "sever unlink disconnect"},
-    {"heal", "reconnect reconnect-node unpartition unisolate"},
+    {"heal", "reconnect-node unpartition unisolate"},
     {"crash", "kill sigkill kill-node power-off"},
     {"shutdown", "sigterm graceful-stop graceful-shutdown"},
     {"restart", "boot revive restart-node power-on"},
