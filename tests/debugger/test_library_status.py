@@ -80,6 +80,7 @@ def test_only_the_debugger_asks_and_it_survives_a_failure(t):
         ("etcd", "etcd", "n3: StateReplicate match=1 next=3"),
         ("tikv", "rust/release/tikv", "n3: Replicate matched=1 next_idx=3"),
         ("craft", "craft.so", "n3: pipeline next_index=4 match_index=2"),
+        ("openraft", "openraft.so", "n3: matched=1"),
         ("hashicorp", "hashicorp", "last_log_index=2"),
     ],
 )

@@ -323,8 +323,22 @@ impl wavetank::Server for Server {
     /// The library's metrics. Their `replication` has only what each peer has confirmed.
     fn status(&self) -> String {
         let Some(receiver) = self.raft.as_ref().map(Raft::metrics) else { return String::new() };
-        let metrics = receiver.borrow_watched().to_string();
-        metrics
+        let m = receiver.borrow_watched();
+        let index = |id: Option<u64>| id.map_or("None".into(), |index| index.to_string());
+        let mut text = format!(
+            "{:?} vote={} last_log_index={} last_applied={} snapshot={} purged={}\n",
+            m.state,
+            m.vote,
+            index(m.last_log_index),
+            index(m.last_applied.map(|id| id.index)),
+            index(m.snapshot.map(|id| id.index)),
+            index(m.purged.map(|id| id.index))
+        );
+        for (&id, matched) in m.replication.iter().flatten().filter(|(&id, _)| id != m.id) {
+            let (name, matched) = (self.store.node.name_of(id), matched.map(|id| id.index));
+            text += &format!("{name}: matched={}\n", index(matched));
+        }
+        text
     }
 
     fn answer(&mut self, answer: &mut Answer) {
