@@ -53,7 +53,7 @@ def test_a_follower_gets_requests_unless_that_is_turned_off(t, line, last):
     assert ("forwards" in not_judged(t, PYTHON)) == bool(line)
     edit(t, "mine/main.py", proposes, appends)
     edit(t, "mine/main.py", ' if self.raft.role == "leader" else "not_leader"', "")
-    result = run(t, PYTHON, 'cluster 3\npropose n2 "add 1"\nexpect n2 last 0\n')
+    result = run(t, PYTHON, 'cluster 3\ntolerant\npropose n2 "add 1"\nexpect n2 last 0\n')
     result.expect(last, "n2 last 1" if last else "1 passed")
 
 
@@ -111,7 +111,7 @@ def test_a_python_store_that_asks_must_declare_that(t):
 def test_a_function_for_tickets_implies_answers(t):
     with_ticket = "    def propose_with_ticket(self, ticket, command): ...\n    def campaign("
     template(t, "python")
-    assert capabilities(t, PYTHON) == {"campaign", "snapshot", "applied"}
+    assert capabilities(t, PYTHON) == {"campaign", "snapshot", "applied", "status"}
     edit(t, "mine/main.py", "    def campaign(", with_ticket)
     assert "answers" in capabilities(t, PYTHON)
 
@@ -165,14 +165,15 @@ def test_java_uses_the_methods_that_the_adapter_has(t):
 def test_rust_tries_the_calls_that_are_not_declared(t):
     reads = """fn read(&mut self, _: u64, _: bool) -> Done { unimplemented!() }
     fn campaign(&mut self)"""
-    declares = """can: if std::env::var("READS").is_ok() { &["read", "campaign", "snapshot"] }
-        else { &["campaign", "snapshot"] },"""
+    declares = """can: if std::env::var("READS").is_ok() {
+        &["read", "campaign", "snapshot", "status"] }
+        else { &["campaign", "snapshot", "status"] },"""
     saves = "answer.save(raft.term"
     template(
         t,
         "rust",
         ("src/lib.rs", "fn campaign(&mut self)", reads),
-        ("src/lib.rs", 'can: &["campaign", "snapshot", "applied", "match"],', declares),
+        ("src/lib.rs", 'can: &["campaign", "snapshot", "applied", "match", "status"],', declares),
         ("src/lib.rs", saves, f'let _ = wavetank::write_fails("vote"); {saves}'),
     )
     rust_projects.cargo(t.path("mine"), "build", "--bin", "mine")
