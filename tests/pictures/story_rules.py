@@ -57,9 +57,9 @@ class Messages:
         return found
 
     def message_of(self, text):
-        """A fault's row, such as "AppendEntries n1 → n3 is held", tells of no single message."""
+        """A repair's row, such as "AppendEntries n1 → n3 is released", is no single message."""
         found = self.form.fullmatch(text)
-        return found if found and not re.match(r" (is|are) (held|released)", found[4]) else None
+        return found if found and not re.match(" is released", found[4]) else None
 
     def read(self, seq, text):
         found = self.message_of(text)

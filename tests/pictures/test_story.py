@@ -11,6 +11,7 @@ LONG = Path(ROOT, "docs/examples/new_server.scenario").read_text("utf-8")
 SHORT = 'cluster 3\nelect n1\npropose n1 "add 1"\nsettle\n'
 LED = "cluster 3\nelect n1\n"
 ROUTINE = "".join(f'propose leader "add {n}"\nadvance 60ms\nsnapshot leader\n' for n in range(12))
+LAGS = 'isolate n3\npropose n1 "add 50"\nconverge\nsnapshot n1\nheal\n'
 FOLDED = "routine messages are folded"
 LOSSY_LOAD = """cluster 5
 option pre_vote on
@@ -141,6 +142,16 @@ def test_a_folder_and_a_summary_have_no_story(t):
             'disk n2 slow 40ms\npropose n1 "add 50"\nadvance 45ms\n',
             "AppendEntriesReply n2 → n1 ok match 2 (it has waited for the disk)",
         ),
+        (
+            f"{LAGS}hold n1 -> n3 InstallSnapshot\nheartbeat n1\nsettle\nelect n2\n"
+            "release n1 -> n3\nsettle\n",
+            "from now on, InstallSnapshot n1 → n3 is held ~ down) · n3 refuses: stale term",
+        ),
+        (
+            f"{LAGS}heartbeat n1\nsettle until InstallSnapshot\nisolate n3\nheal\n",
+            "InstallSnapshot n1 → n3 ~ · lost: cut",
+        ),
+        ("heartbeat n1\ndrop n1 -> n2\n", "dropped: AppendEntries n1 → n2 (no entries)"),
         ("transfer n1 -> n2\nsettle\n", "TimeoutNow n1 → n2 T1 · n2 campaigns"),
         (
             "isolate n3\nadvance 5ms\ncut n1 -> n2\nadvance 60ms\nheal\n",
@@ -158,7 +169,7 @@ def test_a_preparation_leaves_one_row_and_a_failure_stands_out(t):
     told = story(t, text + 'note "Now n3 is asked"\nexpect n3 leader\n')
     assert told.startswith("prepared: n1 leads term 1; n3 is down\n") and "Start" not in told
     assert "Expectation failed: expected n3 leader" in told
-    assert '<rect class="note"' in t.read("a.svg")
+    assert '<rect class="note"' in t.read("a.svg") and "try `" not in told
 
 
 def test_repeated_messages_under_load_leave_the_story_near_its_summary(t):

@@ -83,7 +83,9 @@ static void say_message(const teller *w)
     for (uint32_t i = 0; i < label.n; i++) {
         const bool is_reason = i >= FIRST_REMARK && label.at[i].look == LOOK_DIM;
         const bool names_type = i == NAME && sim_starts_with(m->type, label.at[i].text);
-        if (names_type || (is_reason && (told->is_reason_told || is_lost)))
+        const bool is_repeated = i == FIELDS && w->s->options.medium && /* by its effect */
+                                 w->x->kind != TRACE_EPISODE_MESSAGE && !m->reply;
+        if (names_type || is_repeated || (is_reason && (told->is_reason_told || is_lost)))
             continue;
         if (is_reason && label.at[i - 1].look == LOOK_DIM && i == FIRST_REMARK)
             end_with(w, ":");
@@ -127,10 +129,11 @@ static const char *deed_of(const teller *w, const trace_event *delivery, const t
     if (e->kind == SIM_EVENT_COMMIT)
         return JOIN(w, "commits ", number(w, e->delta->commit));
     const trace_envelope *sent = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
-    if (!sent || !sent->reply || sent->answer != TRACE_NO || sent->rpc == TRACE_RPC_SNAPSHOT ||
-        e->cause != delivery->seq)
+    if (!sent || !sent->reply || sent->answer != TRACE_NO || e->cause != delivery->seq)
         return NULL;
     const char *objection = excerpt_message(w->s, delivery)->objection;
+    if (sent->rpc == TRACE_RPC_SNAPSHOT && !objection) /* it waits for the next chunk */
+        return NULL;
     const char *why =
         sent->rpc == TRACE_RPC_APPEND && objection ? objection : e->as->message.why;
     why = why ? why : objection;

@@ -309,9 +309,11 @@ static void pack_slide(layout *l)
         {AS_NAMES_NEED, .packed = true},
     };
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
-        l->packed = steps[i].packed;
+        /* A story has more rows, and rather leaves out its details than packs them. */
+        const bool swaps = l->s->options.story && steps[i].packed && steps[i].with_details;
+        l->packed = steps[i].packed && !swaps;
         place_columns(l, steps[i].share);
-        const int32_t height = place_rows(l, steps[i].with_details);
+        const int32_t height = place_rows(l, steps[i].with_details && !swaps);
         if (height <= page_room(l) && l->rows_n)
             return;
     }

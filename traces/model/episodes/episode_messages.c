@@ -166,8 +166,12 @@ static bool matters(const episode_survey *s, const trace_event *e)
         return true;
     if (trace_send_of(s->t, e)->as->message.scripted == SIM_SCRIPTED_INJECT)
         return true;
+    if (e->kind == SIM_EVENT_DROP && sim_is_request(m->kind, SIM_RPC_SNAPSHOT))
+        return !s->messages->has_load || e->as->message.drop == SIM_DROP_CORRUPT;
     if (e->kind == SIM_EVENT_DROP)
         return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e);
+    if (s->story->is_brief && e->as->message.ignored)
+        return is_tampered_with(s, e);
     /* A load always has messages on their way, and some that are refused. */
     return is_tampered_with(s, e) ||
            (!s->messages->has_load &&
