@@ -288,11 +288,11 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
     record("false-findings.native", f"{len(search.findings)} in {search.summary['runs']:,} runs")
     text = f"{len(search.findings)} findings in {runs} runs"
-    return [
-        no_new_cause("native", search.findings, int(runs), text),
-        has_no_remark(search),
-        target(peaks[1] <= peaks[0] + 2048, f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"),
-    ]
+    met = [no_new_cause("native", search.findings, int(runs), text), has_no_remark(search)]
+    if not search.findings:  # shrinking takes memory of its own
+        memory = f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"
+        met.append(target(peaks[1] <= peaks[0] + 2048, memory))
+    return met
 
 
 def documented(folder: str, *libraries: str) -> list[bool]:

@@ -8,8 +8,10 @@ import pytest
 from go_projects import SHARED, go
 from harness import Case, check
 
-pytestmark = [pytest.mark.slow,
-              pytest.mark.skipif(sys.platform != "linux", reason="only there syncs are seen")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="only there syncs are seen"),
+]
 
 BUILD = ("run", "wavetank/goroutines/builder", "-ldflags=-w")
 # A semicolon ends a line.
@@ -42,7 +44,7 @@ EITHER_BINDING = {
 }
 WITH_GOROUTINES = {
     "plain a_snapshot_outlasts_its_call": """
-        cluster 3; elect n1; propose n1 "add 1"; settle; hold disk n1; snapshot n1
+        cluster 3; tolerant; elect n1; propose n1 "add 1"; settle; hold disk n1; snapshot n1
         release disk n1; expect n1 snapshot 2@1""",
     "plain a_goroutine_can_be_stopped_before_its_write": """
         cluster 3; elect n1; preempt n1 at "raft.go:1" in "Raft.Propose" before "r.mu.Lock()"
@@ -55,18 +57,21 @@ WITH_GOROUTINES = {
         cluster 2; elect n1; preempt n1 at "raft.go:1" in "Raft.applyLoop" before "r.publish()"
         propose n1 "add 1" as w; settle; expect n1 commit 2; proceed n1; expect w ok""",
     "plain a_halted_node_replaces_no_file": """
-        cluster 2; hold persisted n1; timeout n2; deliver n2 -> n1; timeout n1
+        cluster 2; tolerant; hold persisted n1; timeout n2; deliver n2 -> n1; timeout n1
         disk n1 error write; release persisted n1; expect n1 crashed
         restart n1; expect n1 term 1""",
     "sends_early a_leader_may_send_what_it_is_syncing": """
         cluster 3; elect n1; hold disk n1; propose n1 "add 1"; settle; expect n2 last 2
         crash n1; release disk n1; restart n1; elect n2; converge; expect all state "1" """,
-    "no_sync the_option_keeps_what_is_unsynced":
-        ALL_CRASH.replace(";", "; option keep_unsynced on;", 1),
+    "no_sync the_option_keeps_what_is_unsynced": ALL_CRASH.replace(
+        ";", "; option keep_unsynced on;", 1
+    ),
     "no_sync a_shutdown_loses_nothing": ALL_CRASH.replace("crash n1 n2 n3", "shutdown n1 n2 n3"),
     **{f"{style} is_a_sync": ALL_CRASH for style in go_file_styles.SYNCS},
-    **{f"{style} blocks": EITHER_BINDING["a_reply_waits_for_its_sync"]
-       for style in go_file_styles.SYNCS},
+    **{
+        f"{style} blocks": EITHER_BINDING["a_reply_waits_for_its_sync"]
+        for style in go_file_styles.SYNCS
+    },
 }
 
 
@@ -176,7 +181,8 @@ def test_check_and_a_search_find_nothing(t, threaded, stepped):
         env = {"SYNC": "call"}
         t.wavetank("check", "--engine", engine, env=env).expect(0, out=" 0 wrong")
         t.wavetank("fuzz", "--engine", engine, "--seeds", "1..60", env=env).expect(
-            0, not_out="unsynced writes")
+            0, not_out="unsynced writes"
+        )
 
 
 @pytest.mark.parametrize("case", EITHER_BINDING)

@@ -92,7 +92,7 @@ EDITS = [
     (RAFT, "\tstopped chan struct{}\n", "\tstopped chan struct{}\n\topen openCalls\n"),
     (RAFT, "\topen openCalls\n", "\topen openCalls\n\tpublished uint64\n"),
     (RAFT, "applied = next.Index\n", "applied = next.Index\nr.publish()\n"),
-    (MAIN, "s.raft.Status()", "s.raft.Published()"),
+    (MAIN, "status := s.raft.Status()", "status := s.raft.Published()"),
     (REPLICATION, "r.config.Call(peer, args, reply)", "r.call(peer, args, reply)"),
     (REPLICATION, "*AppendEntriesReply) error {\n", "*AppendEntriesReply) error {\n"
      "r.joinCalls(args.Term)\n"),

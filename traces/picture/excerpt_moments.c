@@ -22,7 +22,7 @@ moment *excerpt_add_moment(excerpt *s, moment_kind kind, int32_t column, const t
 
 void moments_add(moment_list *list, moment *m)
 {
-    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof *list->at);
+    list->at = sim_grow(list->at, &list->capacity, list->n + 1, sizeof(moment *));
     list->at[list->n++] = m;
 }
 

@@ -95,12 +95,21 @@ static bool only_sends(const moment *m)
            (!m->effects || (m->effects->e->kind == SIM_EVENT_SEND && !m->effects->next));
 }
 
+static bool changes_links(const trace *t, uint64_t after, uint64_t until)
+{
+    for (const trace_event *e = t->events + after; e < t->events + until; e++)
+        if (e->kind == SIM_EVENT_PARTITION || e->kind == SIM_EVENT_HEAL)
+            return true;
+    return false;
+}
+
 /* Whether `m` only sends what has waited for a short write that `above` began.  These are one
  * moment in a quiet run, but other traffic can come between them. */
 static bool ends_short_write(const excerpt *s, const moment *m, const moment *above)
 {
     return only_sends(m) && above == moments_of(&s->index, m->head.first->cause) &&
-           m->at_us - above->at_us <= DISK_US && m->bands_above == above->bands_above;
+           m->at_us - above->at_us <= DISK_US && m->bands_above == above->bands_above &&
+           !changes_links(s->t, above->seq, m->seq);
 }
 
 static void join_moment_above(moment *m, moment *above)
