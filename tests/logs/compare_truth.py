@@ -270,11 +270,13 @@ def check_excerpts(program: str, folder: Path, truth: Truth, seed: int, tally: T
     for files in cases:
         command = [program, "import", "--json", "--out", "part.trace.jsonl", *files]
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+        if "several servers" in done.stderr:
+            problems.append(f"{files}: {done.stderr}")
+            continue
         if done.returncode == 2 and files[0].startswith("window"):
             continue  # it has no line about Raft
         report = json.loads(done.stdout)
         tally.imports += 1
-        problems += [f"{files}: {text}" for text in report["answer"] if "several servers" in text]
         problems += [f"{files}: {text}" for text in contradictions(report, truth)]
         proven = sum(truth.outage_us(*span) for span in spans(report, "without_leader"))
         listed = proven + sum(truth.outage_us(*span) for span in spans(report, "leader_unknown"))

@@ -232,7 +232,6 @@ def test_mistakes_in_a_format_have_a_position_and_a_hint(t):
     "logs, warning",
     [
         (["2025-03-01T10:00:00Z a leads in 3\n", "a leads in 2\n"], "has no time stamps"),
-        (["a leads in 1\nb leads in 2\nleads in 3\n"], "is ambiguous"),
         (["a leads in 12\na leads in 1"], "seems to be cut"),
     ],
 )

@@ -158,20 +158,18 @@ MIXTURES = {
 
 
 @pytest.mark.parametrize("case", MIXTURES)
-def test_no_leader_is_taken_from_a_file_of_several_servers(t, case):
-    report = imported(t, t.write("x.log", MIXTURES[case]))
-    assert report["answer"][1].startswith("x.log seems to hold several servers"), report["answer"]
-    assert not report["leaderships"] and not report["diagnoses"]
-    assert all(x["server"] is None for x in report["unexplained"])
-    t.wavetank("import", "-q", "x.log").expect(0, err="--server NAME=x.log")
+def test_a_file_of_several_servers_is_refused(t, case):
+    t.wavetank("import", t.write("x.log", MIXTURES[case])).expect(
+        2,
+        err=["x.log seems to hold several servers", "one server would not", "--server NAME=x.log"],
+    )
     t.wavetank("import", "x.log", "--server", "one=x.log").expect(0, not_out="several servers")
 
 
-def test_the_other_files_still_count_beside_a_mixed_one(t):
+def test_other_files_give_no_answer_beside_a_mixed_one(t):
     t.write("elm.log", vault((9, "INFO", LEADS[2].replace("ash", "elm"))))
-    report = imported(t, t.write("x.log", MIXTURES["leads and times out"]), "elm.log")
-    assert [x["server"] for x in report["leaderships"]] == ["elm"]
-    assert "x.log seems to hold" in report["answer"][1] and len(report["unexplained"]) == 2
+    t.write("x.log", MIXTURES["leads and times out"])
+    t.wavetank("import", "x.log", "elm.log").expect(2, err="x.log seems to hold")
 
 
 def test_one_server_may_lead_and_time_out_in_turn(t):

@@ -101,11 +101,9 @@ def test_a_server_is_the_voter_that_it_does_not_call(t):
     expect_leaders(imported(t, "x.log"), [(0, 4)])
 
 
-def test_mixed_lines_without_a_server_are_left_out(t):
-    lines, leaders = history(hashicorp_election)
-    report = imported(t, t.write("all.log", text_of(lines)))
-    expect_leaders(report, leaders)
-    check("ambiguous" in report["warnings"][0], report)
+def test_mixed_lines_without_a_server_are_refused(t):
+    lines, _ = history(hashicorp_election)
+    t.wavetank("import", t.write("all.log", text_of(lines))).expect(2, err="cannot be told apart")
     won = "election won: term=4 tally=2"
     imported(
         t,

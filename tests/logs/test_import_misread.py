@@ -102,9 +102,11 @@ def test_a_heading_names_the_server_of_the_lines_below_it(t: Case) -> None:
 
 
 def test_the_timeout_of_a_removed_follower_is_expected(t: Case) -> None:
-    assert imported(t, str(LOGS / "removed_follower"))["answer"] == [
+    first, change = imported(t, str(LOGS / "removed_follower"))["answer"]
+    assert first == (
         "These logs show a leader's election, and no later change of leader. At the end, s1 leads."
-    ]
+    )
+    assert change.startswith("Members: s1 changed the members with RemoveServer node3")
 
 
 def test_the_campaign_of_a_removed_follower_ends_no_leadership(t: Case) -> None:

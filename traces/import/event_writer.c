@@ -41,12 +41,10 @@ static void put_plain(event_writer *w, const char *text)
 /* Names need no escapes. */
 static void put_names(event_writer *w, sim_set nodes, const char *separator)
 {
-    trace_out_char(w->out, '"');
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
         trace_out_put(w->out, name_of(w, id));
         trace_out_put(w->out, sim_next(nodes, id) ? separator : "");
     }
-    trace_out_char(w->out, '"');
 }
 
 void event_number(event_writer *w, const char *name, uint64_t value)
@@ -74,10 +72,17 @@ void event_node(event_writer *w, const char *name, uint32_t node)
     event_text(w, name, name_of(w, node));
 }
 
-void event_nodes(event_writer *w, const char *name, sim_set nodes)
+void event_members(event_writer *w, sim_set voters, sim_set nonvoters)
 {
-    if (nodes && put_key(w, name))
-        put_names(w, nodes, " ");
+    if (!voters || !put_key(w, "members"))
+        return;
+    trace_out_char(w->out, '"');
+    put_names(w, voters, " ");
+    if (nonvoters) {
+        trace_out_put(w->out, " learners ");
+        put_names(w, nonvoters, " ");
+    }
+    trace_out_char(w->out, '"');
 }
 
 void event_state_term(event_writer *w, uint64_t term)
@@ -128,12 +133,12 @@ event_writer event_writer_open(log_import *import, sim_set voters)
     event_writer w = {import, .out = trace_out_new(trace_text_sink(&import->result.recording))};
     const int minutes = import->options.zone_minutes;
     char text[128];
-    trace_out_put(w.out, "{\"format\":\"" TRACE_FORMAT "\",\"nodes\":[");
+    trace_out_put(w.out, "{\"format\":\"" TRACE_FORMAT "\",\"nodes\":[\"");
     put_names(&w, sim_first_nodes(import->result.servers_n), "\",\"");
-    trace_out_put(w.out, "],\"logs\":[");
+    trace_out_put(w.out, "\"],\"logs\":[\"");
     put_names(&w, import->logged, "\",\"");
-    trace_out_char(w.out, ']');
-    event_nodes(&w, "members", voters);
+    trace_out_put(w.out, "\"]");
+    event_members(&w, voters, /*nonvoters=*/0);
     (void)snprintf(text, sizeof text, "Imported logs (%.*s)",
                    SIM_SHORTENED(import->result.format->name, 80));
     event_text(&w, "title", text);

@@ -32,7 +32,8 @@ void event_text(event_writer *w, const char *name, const char *text);
 void event_flag(event_writer *w, const char *name, bool value);
 /* Node 0 is omitted. */
 void event_node(event_writer *w, const char *name, uint32_t node);
-void event_nodes(event_writer *w, const char *name, sim_set nodes);
+/* Writes nothing without voters. */
+void event_members(event_writer *w, sim_set voters, sim_set nonvoters);
 /* Adds a state with one value: the term, or the known leader (0: none). */
 void event_state_term(event_writer *w, uint64_t term);
 void event_state_leader(event_writer *w, uint32_t leader);

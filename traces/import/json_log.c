@@ -91,31 +91,35 @@ static const char *clickhouse_logger(const sim_json *root)
     return has_time ? logger : NULL;
 }
 
-/* The text at a path of keys, which ends with NULL; "" if there is none. */
-static const char *text_at(const sim_json *value, const char *const *path)
+/* The text at a path such as "host.name"; "" if there is none. A key may have dots itself. */
+static const char *text_at(const sim_json *object, const char *path)
 {
-    for (; value && *path; path++) {
-        value = value->kind == SIM_JSON_OBJECT ? value->first : NULL;
-        while (value && strcmp(value->name, *path) != 0)
-            value = value->next;
+    for (const sim_json *value = object->first; value; value = value->next) {
+        if (*value->name != *path || !sim_starts_with(path, value->name))
+            continue;
+        const char *rest = path + strlen(value->name);
+        if (!*rest && value->kind == SIM_JSON_TEXT)
+            return value->text;
+        const char *inner =
+            *rest == '.' && value->kind == SIM_JSON_OBJECT ? text_at(value, rest + 1) : "";
+        if (*inner)
+            return inner;
     }
-    return value && value->kind == SIM_JSON_TEXT ? value->text : "";
+    return "";
 }
 
-/* Where a collector has got the line; "" if it does not say. Several pods may share a host. */
-static const char *collected_host(const sim_json *root)
+/* Where a collector has got the line; "" if it does not say. Several pods may share a host. In
+ * a server's own record, a plain "host" may be a peer. */
+static const char *collected_host(const sim_json *root, bool is_envelope)
 {
-    static const char *const paths[][4] = {{"kubernetes", "pod_name"},
-                                           {"kubernetes", "pod", "name"},
-                                           {"host"},
-                                           {"host", "name"},
-                                           {"host", "hostname"}};
+    static const char *const paths[] = {"kubernetes.pod_name", "kubernetes.pod.name",
+                                        "host.name", "host.hostname"};
     for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
         const char *host = text_at(root, paths[i]);
         if (*host)
             return host;
     }
-    return "";
+    return is_envelope ? text_at(root, "host") : "";
 }
 
 /* Whether the text is a JSON record, or has a time of day before its first longer word. */
@@ -143,13 +147,13 @@ static const char *collected_line(const sim_json *root, const char *const found[
     if (is_whole_line(found[MESSAGE]))
         return found[MESSAGE];
     const bool has_logger = *found[LEVEL] || *found[MODULE] || *found[DROPPED];
-    const bool is_collected =
-        !has_logger && found[MESSAGE] == text_at(root, (const char *[]){"message", NULL}) &&
-        *collected_host(root);
+    const bool is_collected = !has_logger && found[MESSAGE] == text_at(root, "message") &&
+                              *collected_host(root, /*is_envelope=*/true);
     return is_collected ? found[MESSAGE] : NULL;
 }
 
-bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out)
+bool json_log_flatten(log_span object, const char *server_field, sim_arena *arena,
+                      json_log *record, sim_text *out)
 {
     char *copy = sim_arena_text(arena, object.at, object.len);
     const sim_json *root = sim_json_read_numbers_as_text(copy, object.len, arena);
@@ -166,15 +170,16 @@ bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_t
     *record = (json_log){.time = found[TIME],
                          .host = found[HOST],
                          .program = "",
+                         .server = server_field ? text_at(root, server_field) : "",
                          .process = found[PROCESS],
                          .level = found[LEVEL],
                          .has_message = !line && *found[MESSAGE],
                          .is_envelope = line != NULL};
+    const char *host = collected_host(root, record->is_envelope);
+    if (*host)
+        record->host = host;
     if (line) {
-        const char *host = collected_host(root);
-        if (*host)
-            record->host = host;
-        record->program = text_at(root, (const char *[]){"container_name", NULL});
+        record->program = text_at(root, "container_name");
         sim_text_put(out, line);
         return true;
     }

@@ -7,6 +7,7 @@
 
 typedef struct json_log {
     const char *time, *host, *program, *process, *level; /* in the arena; "" if absent */
+    const char *server; /* the field at the path that was asked for, or "" */
     bool has_message;
     bool has_lines;   /* its text is lines of the server's text log, without other fields */
     bool is_envelope; /* of a collector such as Docker: the text is the server's whole line */
@@ -14,7 +15,9 @@ typedef struct json_log {
 
 /* The length of the object at the start of the text; 0 if it does not end. */
 size_t json_log_length(log_span text);
-/* Appends the text of a whole object. False: it is not JSON. */
-bool json_log_flatten(log_span object, sim_arena *arena, json_log *record, sim_text *out);
+/* Appends the text of a whole object. False: it is not JSON. `server_field` is a path
+ * such as "labels.pod", or NULL. */
+bool json_log_flatten(log_span object, const char *server_field, sim_arena *arena,
+                      json_log *record, sim_text *out);
 
 #endif

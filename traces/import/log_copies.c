@@ -345,16 +345,23 @@ void log_remove_copies(log_import *import)
 {
     const uint32_t files_n = import->result.files_n;
     comparison c = {.import = import, .files = sim_alloc((files_n + 1) * sizeof *c.files)};
-    for (uint32_t i = 0; i < files_n; i++)
-        if (import->files[i].hashes_n)
+    bool has_cut_copy = false;
+    if (files_n > 1)
+        log_mark_cut_copies(import);
+    for (uint32_t i = 0; i < files_n; i++) {
+        has_cut_copy |= import->files[i].is_copy;
+        if (import->files[i].hashes_n && !import->files[i].is_copy)
             c.files[c.n++].file = &import->files[i];
-    if (c.n > 1 && find_beginnings(&c)) {
+    }
+    const bool shares_lines = c.n > 1 && find_beginnings(&c);
+    if (shares_lines) {
         count_holders(&c);
         rank_files(&c);
         mark_copies(&c);
-        remove_marked_files(import);
         join_overlaps(&c);
     }
+    if (shares_lines || has_cut_copy)
+        remove_marked_files(import);
     sim_key_table_free(&c.hashes);
     free(c.lines);
     free(c.files);

@@ -16,5 +16,7 @@
 /* Removes the facts and runs of copies, and gives files that overlap the same stem. The time
  * is linear in the lines. Call it after the format is chosen. */
 void log_remove_copies(log_import *import);
+/* log_cut_copies.c: sets `is_copy` of the files that are copies with shortened lines. */
+void log_mark_cut_copies(log_import *import);
 
 #endif

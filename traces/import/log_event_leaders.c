@@ -152,13 +152,27 @@ static bool is_news_of_leader(narrator *n, const log_fact *fact)
            !n->servers[n->leader].next;
 }
 
+/* Whether a leader may have stopped sending to the fact's server on purpose. A server whose ID
+ * is unknown is in no list, but may say in the same line that it is no voter. */
+static bool is_outsider(const narrator *n, const log_fact *fact)
+{
+    const server *leader = &n->servers[n->leader];
+    const log_fact *next = n->servers[fact->server].next;
+    if (fact->server == n->leader)
+        return false;
+    if (sim_has(n->removed, (sim_id)fact->server))
+        return true;
+    return next && log_is_same_line(next, fact) && next->kind == FACT_NOT_MEMBER &&
+           !next->peer && leader->role == LEADER && leader->role_source->server == n->leader;
+}
+
 void narrator_lose_leader(narrator *n, const log_fact *fact)
 {
     server *s = &n->servers[fact->server];
     const bool other = fact->peer && fact->peer != fact->server;
-    if (sim_has(n->removed, (sim_id)fact->server) && fact->server != n->leader) {
+    if (is_outsider(n, fact)) {
         s->follows = false;
-        return; /* a leader stops sending to a server that it has removed */
+        return;
     }
     if (fact->peer && is_news_of_leader(n, fact)) {
         log_note(n->w, fact, "had_leader", other ? "had \1 as leader" : "was the leader");

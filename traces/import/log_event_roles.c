@@ -159,6 +159,11 @@ void narrator_find_leading(narrator *n, const log_fact *fact, bool has_term)
     if (n->leader && n->leader != fact->server &&
         !(n->w->import->distinct[n->leader] & sim_one((sim_id)fact->server)))
         return; /* the known leader may be this server under another name */
+    const server *latest = &n->servers[n->leader];
+    const bool has_successor = fact->server == n->former_leader && latest->role == LEADER &&
+                               latest->role_source->server == n->leader;
+    if (has_successor && !has_term)
+        return; /* the line may be a late one of the leadership that has been told */
     s->has_term = false;
     if (has_term)
         narrator_enter_term(n, fact->server, fact->term);

@@ -22,14 +22,15 @@ static void tell_voters(narrator *n, const log_fact *fact)
     s->is_nonvoter = false; /* the list's nonvoters follow it */
     s->gave_up_vote = s->role == LEADER && !(fact->voters & own);
     if (s->role == LEADER)
-        n->removed |= s->voters;
+        n->removed = ~fact->voters;
     /* A removed server may still list itself. */
     n->removed &= ~(s->role == LEADER ? fact->voters : fact->voters & ~own);
-    if (fact->voters == s->voters && n->listing && n->listing->voters == fact->voters)
+    if (fact->voters == s->voters && n->listing && n->listing->voters == fact->voters &&
+        n->listing->nonvoters == fact->nonvoters)
         return;
     narrator_begin_event(n, "config", fact->server);
     s->voters = fact->voters;
-    event_nodes(n->w, "members", fact->voters);
+    event_members(n->w, fact->voters, fact->nonvoters);
     n->listing = fact;
     n->quorum = 0;
 }
@@ -222,7 +223,7 @@ static void recall_state(narrator *n)
     if (n->listing) {
         n->w->fact = n->listing;
         narrator_begin_event(n, "config", n->listing->server);
-        event_nodes(n->w, "members", n->listing->voters);
+        event_members(n->w, n->listing->voters, n->listing->nonvoters);
     }
     for (uint32_t id = 1; id <= n->w->import->result.servers_n; id++) {
         server *s = &n->servers[id];
@@ -288,6 +289,25 @@ static void open_period(narrator *n, log_facts cluster, const log_fact *fact,
         n->w->import->result.recalled_n = n->w->seq;
 }
 
+/* Tells the fatal lines that precede this time. *now_us is as in tell_period(). */
+static void tell_fatal_lines(narrator *n, int64_t before_us, int64_t *now_us)
+{
+    const log_facts lines = n->setting->fatal_lines;
+    for (; n->fatal_lines_told < lines.n; n->fatal_lines_told++) {
+        const log_fact *line = &lines.at[n->fatal_lines_told];
+        if (line->at_us >= before_us)
+            break;
+        if (line->at_us > *now_us) {
+            n->w->at_us += (uint64_t)(line->at_us - *now_us);
+            *now_us = line->at_us;
+        }
+        n->w->fact = line;
+        n->w->cause = 0;
+        event_begin(n->w, "note", line->server);
+        event_text(n->w, "text", line->quote);
+    }
+}
+
 /* The facts before --since are told too, but muted, so that they only set the state. */
 static void tell_period(narrator *n, log_facts cluster)
 {
@@ -308,6 +328,8 @@ static void tell_period(narrator *n, log_facts cluster)
         }
         if (is_late)
             break; /* only now, because a period without facts still has its state */
+        if (!n->w->muted)
+            tell_fatal_lines(n, fact->at_us, &now_us);
         if (fact->at_us > now_us) {
             if (!n->w->muted)
                 n->w->at_us += (uint64_t)(fact->at_us - now_us);
@@ -318,6 +340,8 @@ static void tell_period(narrator *n, log_facts cluster)
         n->w->fact = fact;
         tell(n, fact);
     }
+    if (!n->w->muted)
+        tell_fatal_lines(n, INT64_MAX, &now_us);
 }
 
 void log_tell_cluster(event_writer *writer, const log_setting *setting, log_facts cluster)

@@ -8,6 +8,7 @@ typedef struct log_setting {
     int64_t skew_us;            /* that may remain between two corrected clocks */
     sim_set voters;             /* as the header gives them, or 0 */
     bool has_sections;          /* one for each cluster */
+    log_facts fatal_lines;      /* of the period, by time; they state no fact */
 } log_setting;
 
 /* Writes nothing if the period is outside the logs. Overwrites the facts' `after`. */

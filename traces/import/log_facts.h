@@ -26,11 +26,11 @@ typedef struct log_fact {
     log_stamp stamp; /* complete and in UTC after log_repair() */
     int64_t at_us;   /* the corrected time */
     uint64_t term, line;
-    uint64_t order;       /* of reading; after log_order_histories(), within its server */
-    uint64_t nearby_term; /* the server's latest stated term, or else its next one */
-    uint64_t next_term;   /* its next stated term, from this fact on; UINT64_MAX: none */
-    sim_set voters;       /* of FACT_MEMBERS */
-    uint64_t number;      /* log_end, votes, tally, or `for` in microseconds; 0: none */
+    uint64_t order;            /* of reading; after log_order_histories(), within its server */
+    uint64_t nearby_term;      /* the server's latest stated term, or else its next one */
+    uint64_t next_term;        /* its next stated term, from this fact on; UINT64_MAX: none */
+    sim_set voters, nonvoters; /* of FACT_MEMBERS */
+    uint64_t number;           /* log_end, votes, tally, or `for` in microseconds; 0: none */
     const char *quote;
     const char *text;      /* why, text, type, id or address; equal texts are one pointer */
     uint32_t server, peer; /* labels; node IDs after log_identify(); 0: none */
@@ -84,6 +84,7 @@ typedef struct log_file {
     bool has_own_stamps; /* not only a collector's */
     bool goes_back;      /* in time, within one stream */
     bool is_copy;        /* other files have all its lines */
+    bool has_cut_lines;  /* see cut_lines.h, or JSON records that do not end */
     bool has_json;       /* some of its facts come from JSON records */
 } log_file;
 
@@ -99,6 +100,7 @@ typedef struct log_part {
 
 typedef struct log_link { /* two labels of one server */
     uint32_t format, one, other;
+    uint32_t file; /* whose lines say so */
 } log_link;
 
 typedef struct log_mention {

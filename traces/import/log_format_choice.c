@@ -17,14 +17,26 @@ static bool is_recognized(const log_import *import, uint32_t best)
     return import->options.formats[best]->built_in && (is_best || states[best].has_raft_line);
 }
 
+/* If no format knows a line, the refusal quotes from the one whose keywords occur most. */
+static bool fits_better(const format_state *one, const format_state *other)
+{
+    if (one->fit || other->fit)
+        return one->fit > other->fit;
+    return one->tally.not_understood > other->tally.not_understood;
+}
+
 bool log_choose_format(log_import *import)
 {
     const format_state *states = import->matcher->formats;
     log_result *result = &import->result;
+    if (import->options.server_field && !import->matcher->line.has_server_field)
+        return log_refuse(import, "write the keys with dots between them, such as labels.pod",
+                          "--server-field names '%s', which no Raft line has",
+                          import->options.server_field);
     uint32_t best = 0;
     for (uint32_t f = 1; f < import->options.formats_n; f++)
         if (states[f].raft_facts > states[best].raft_facts ||
-            (!states[best].raft_facts && states[f].fit > states[best].fit))
+            (!states[best].raft_facts && fits_better(&states[f], &states[best])))
             best = f;
     import->format = best;
     result->format = import->options.formats[best];

@@ -29,6 +29,7 @@ typedef struct census {
     node nodes[LOG_SERVER_SLOTS];
     sim_id n;
     sim_set members; /* that some list of voters has */
+    sim_set led;     /* that a leader has replicated to, perhaps before its first list */
     bool only_runs;  /* no fact shows a node */
 } census;
 
@@ -94,6 +95,10 @@ static bool add_peers(census *c)
     for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
         if (node_of(c, fact->server) && fact->kind != FACT_NONVOTER)
             fits &= add_node(c, fact->peer);
+    /* A nonvoter without a log is not worth a refusal. */
+    for (const log_fact *fact = all.at; fact < all.at + all.n; fact++)
+        if (fact->kind == FACT_NONVOTER && node_of(c, fact->server))
+            add_node(c, fact->peer);
     return fits;
 }
 
@@ -126,7 +131,7 @@ static bool talks_to_peer(const log_fact *fact)
 static void describe_nodes(census *c)
 {
     const log_import *import = c->labels.import;
-    c->members = 0;
+    c->members = c->led = 0;
     for (const log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n;
          fact++) {
         const log_stream *stream = log_stream_of(&c->labels, fact);
@@ -148,6 +153,8 @@ static void describe_nodes(census *c)
             own->peers |= sim_one(peer);
         if (fact->kind == FACT_MEMBER)
             c->members |= sim_one(peer);
+        if (fact->kind == FACT_LEADING && peer)
+            c->led |= sim_one(peer);
     }
     if (!c->only_runs)
         return;
@@ -189,8 +196,9 @@ static sim_set possible_twins(const census *c, sim_id id, separation rule)
 static bool identify_by_elimination(census *c)
 {
     for (sim_id id = 1; id <= c->n; id++) {
-        const sim_set left = possible_twins(c, id, OVERLAPPING_LOGS) & c->members;
-        if (c->nodes[id].has_role && !(c->members & sim_one(id)) && sim_count(left) == 1) {
+        const sim_set left = possible_twins(c, id, OVERLAPPING_LOGS) & (c->members | c->led);
+        if (c->nodes[id].has_role && !(c->members & sim_one(id)) && sim_count(left) == 1 &&
+            left & c->members) {
             log_labels_join(&c->labels, c->nodes[sim_next(left, 0)].root, c->nodes[id].root);
             return true;
         }
@@ -452,6 +460,8 @@ static void fold_member(log_fact *fact, log_fact *list, const log_fact *previous
     const sim_set voter = fact->kind == FACT_MEMBER ? sim_one((sim_id)fact->peer) : 0;
     if (is_listed) {
         list->voters |= voter;
+        if (fact->kind == FACT_NONVOTER && fact->peer)
+            list->nonvoters |= sim_one((sim_id)fact->peer);
         fact->sharer = enter_address(addresses, fact, list);
     }
     if (fact->sharer) {

@@ -21,7 +21,6 @@ enum {
     LOG_SAMPLES_MAX = 5,
     LOG_WARNINGS_MAX = 20,
     LOG_ALIASES_MAX = 8,
-    LOG_MIXTURES_MAX = 3,
 };
 
 typedef struct log_options {              /* everything is borrowed until log_import_free() */
@@ -33,8 +32,9 @@ typedef struct log_options {              /* everything is borrowed until log_im
     int year;               /* of the first stamp without one; 0: unknown */
     int16_t zone_minutes;   /* of stamps without one */
     bool has_zone;
-    int64_t (*cpu_us)(void); /* limits slow patterns; may be NULL */
-    const char *group;       /* the only Raft group to import; NULL: all that fit */
+    int64_t (*cpu_us)(void);  /* limits slow patterns; may be NULL */
+    const char *group;        /* the only Raft group to import; NULL: all that fit */
+    const char *server_field; /* the path of the JSON field that separates servers, or NULL */
 } log_options;
 
 /* A source has several parts if it is known to be files that were joined. Each part has its own
@@ -100,12 +100,6 @@ typedef struct log_remark {
 /* Whether two runs have the same server and say the same. */
 bool log_remarks_are_alike(const log_remark *a, const log_remark *b);
 
-typedef struct log_mixture { /* lines that cannot all be from one server */
-    const char *name;        /* their file, or the host in their prefix */
-    const char *contradiction;
-    log_cited_line lines[2];
-} log_mixture;
-
 typedef struct log_server {
     const char *name;
     const char *aliases[LOG_ALIASES_MAX];
@@ -146,8 +140,6 @@ typedef struct log_result {
     size_t clock_periods_n;
     log_remark *remarks; /* alike ones are adjacent, and in the order of time */
     size_t remarks_n;
-    log_mixture mixtures[LOG_MIXTURES_MAX]; /* each also has a warning */
-    uint32_t mixtures_n;
     const char *warnings[LOG_WARNINGS_MAX];
     uint32_t warnings_n;
     const char *error, *hint; /* NULL unless the input was refused */

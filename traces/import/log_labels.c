@@ -299,7 +299,8 @@ static void link_authors(log_labels *labels)
         for (int sort = 0; sort < LABEL_SORTS; sort++)
             if (author->labels[sort] && author->labels[sort] != fact->server)
                 sim_key_number(&import->links,
-                               &(log_link){import->format, author->labels[sort], fact->server},
+                               &(log_link){import->format, author->labels[sort], fact->server,
+                                           import->parts[fact->part].file},
                                sizeof(log_link));
     }
 }
@@ -329,20 +330,25 @@ static log_link link_at(const log_import *import, uint32_t number)
     return link;
 }
 
+static bool is_valid(const log_import *import, log_link link)
+{
+    return link.format == import->format && !import->files[link.file].is_copy;
+}
+
 /* Joins linked labels. All contested ones must be known first, because they join nothing. */
 static void join_links(log_labels *labels)
 {
     const log_import *import = labels->import;
     for (uint32_t i = 1; i <= import->links.n; i++) {
         const log_link link = link_at(import, i);
-        if (link.format != import->format)
+        if (!is_valid(import, link))
             continue;
         note_owner(labels, link.one, link.other);
         note_owner(labels, link.other, link.one);
     }
     for (uint32_t i = 1; i <= import->links.n; i++) {
         const log_link link = link_at(import, i);
-        if (link.format == import->format && !labels->at[link.one].contested &&
+        if (is_valid(import, link) && !labels->at[link.one].contested &&
             !labels->at[link.other].contested)
             log_labels_join(labels, link.one, link.other);
     }
@@ -445,7 +451,7 @@ static uint32_t choose_server(const log_labels *labels, log_fact *fact, bool *cl
 typedef struct orphans {
     const log_fact *first, *last;
     size_t lines;
-    bool matter; /* some show a start, or a protocol step other than FACT_LEADING */
+    const log_fact *needed; /* the first start, or protocol step other than FACT_LEADING */
 } orphans;
 
 static void count_orphan(orphans *left_out, const log_fact *fact)
@@ -455,11 +461,14 @@ static void count_orphan(orphans *left_out, const log_fact *fact)
     if (!left_out->first)
         left_out->first = fact;
     left_out->last = fact;
-    if (fact->kind == FACT_START || (log_is_protocol_step(fact) && fact->kind != FACT_LEADING))
-        left_out->matter = true;
+    const bool is_needed =
+        fact->kind == FACT_START || (log_is_protocol_step(fact) && fact->kind != FACT_LEADING);
+    if (is_needed && !left_out->needed)
+        left_out->needed = fact;
 }
 
-static void assign_servers(log_labels *labels)
+/* False: refused. */
+static bool assign_servers(log_labels *labels)
 {
     log_import *import = labels->import;
     bool *claimed = sim_alloc(import->facts.n + 1);
@@ -474,21 +483,21 @@ static void assign_servers(log_labels *labels)
     }
     const log_fact *first = left_out.first;
     const size_t lines = left_out.lines;
-    if (first && !left_out.matter)
+    free(claimed);
+    if (left_out.needed) {
+        sim_text reason = sim_text_formatted("%s does not say which of them wrote it",
+                                             log_place(import, left_out.needed));
+        log_refuse_mixture(import, left_out.needed, reason.at);
+        sim_text_free(&reason);
+        return false;
+    }
+    if (first)
         log_warn(import,
                  "Left out: %zu line%s about connections or problems, such as %s. In a file of "
                  "several servers, a line must name its own.",
                  lines, sim_plural(lines), log_place(import, first));
-    else if (first)
-        log_warn(import,
-                 "The server of %zu line%s is ambiguous, such as %s: the file mixes several "
-                 "servers. Such lines are left out. "
-                 "Give each server its own file or prefix. If the file is from one server, add "
-                 "%s",
-                 lines, sim_plural(lines), log_place(import, first),
-                 log_server_option(import, log_file_of(import, first)->name, NULL));
     log_leave_out_lines(import, lines);
-    free(claimed);
+    return true;
 }
 
 /* A run's server stays 0 where a fact's would be a guess among several. */
@@ -501,8 +510,7 @@ static void assign_writers(const log_labels *labels)
         const log_stream *stream = log_stream_of(labels, first);
         const uint32_t named = first->server;
         /* A run is not among the facts, so it has no neighbors that could be its partner. */
-        if (!stream->is_mixture)
-            first->server = choose_server(labels, first, /*claimed=*/NULL);
+        first->server = choose_server(labels, first, /*claimed=*/NULL);
         if (!named && stream->author.second && first->guessed_server)
             first->server = 0;
         if (first->server)
@@ -549,8 +557,8 @@ bool log_labels_resolve(log_labels *labels, log_import *import)
     link_authors(labels);
     join_links(labels);
     join_places(labels);
-    log_remove_mixtures(labels);
-    assign_servers(labels);
+    if (!log_check_mixtures(labels) || !assign_servers(labels))
+        return false;
     assign_writers(labels);
     return true;
 }

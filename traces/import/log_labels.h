@@ -33,7 +33,6 @@ typedef struct log_stream {
     uint32_t place, title; /* labels: of its stem and program, and of the stem's last word */
     size_t facts_n;
     bool interleaved; /* one of its parts has several servers, or its file is reversed */
-    bool is_mixture;  /* its lines name no second server, but contradict each other */
 } log_stream;
 
 typedef struct log_labels {
@@ -51,8 +50,10 @@ bool log_labels_resolve(log_labels *labels, log_import *import);
 uint32_t log_label_root(const log_labels *labels, uint32_t label);
 /* Makes two servers one, unless they have different IDs or different given names. */
 void log_labels_join(log_labels *labels, uint32_t one, uint32_t other);
-/* log_mixtures.c: removes the facts of streams that cannot be from one server. */
-void log_remove_mixtures(log_labels *labels);
+/* log_mixtures.c: refuses a stream that cannot be from one server, and returns false then. */
+bool log_check_mixtures(const log_labels *labels);
+/* Refuses the stream of this fact, whose servers cannot be told apart. Returns false. */
+bool log_refuse_mixture(log_import *import, const log_fact *fact, const char *reason);
 void log_labels_free(log_labels *labels);
 
 static inline log_stream *log_stream_of(const log_labels *labels, const log_fact *fact)

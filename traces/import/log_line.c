@@ -18,6 +18,8 @@
 #define ISO_TIME "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,}+(?:Z|[-+][\\d:]++)"
 /* What follows looks like a server's line: it begins with a date or with JSON. */
 #define OWN_LINE "(?=[ \\t]*+(?:(?:raft)?\\[?\\d{4}[-/.]\\d\\d[-/.]|\\{\"))"
+/* rsyslog writes no colon after it if the line arrived as RFC 5424. */
+#define PROCESS  "\\[(?<process>\\d+)\\](?::|(?= ))"
 #define NO_LEVEL "(?!(?i:trace|debug|info|notice|warn|warning|error|fatal)\\b)"
 
 enum { PREFIXES_MAX = 4, STAMP_COLUMN_MAX = 40, HOST_BYTES_MAX = 100 };
@@ -26,10 +28,9 @@ static const char prefixes[] =
     /* journald and syslog: "Mar  1 10:00:01 db1 etcd[42]:", and then the same with a stamp such
      * as "2025-03-01T10:00:01Z" or "1740823201.5" */
     "^(?:(?<time>[^\\s\\d]{3,5} +\\d\\d? [\\d:.]{8,}+|\\w{3} [\\d-]{10} [\\d:]{8} \\S+|\\[ "
-    "*\\d+\\.\\d+\\]) " NO_LEVEL
-    "(?<host>[\\w.-]++) (?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\])?:"
+    "*\\d+\\.\\d+\\]) " NO_LEVEL "(?<host>[\\w.-]++) (?<program>[\\w./@-]++)(?:" PROCESS "|:)"
     "|(?<time>" ISO_TIME "|\\d{10}\\.\\d+) " NO_LEVEL "(?<host>[\\w.-]++) "
-    "(?<program>[\\w./@-]++)(?:\\[(?<process>\\d+)\\]:|:" OWN_LINE ")"
+    "(?<program>[\\w./@-]++)(?:" PROCESS "|:" OWN_LINE ")"
     /* RFC 5424: "<30>1 TIME db1 etcd 42 - -", where a "-" may also be an ID or [data] */
     "|(?:<\\d{1,3}>)?1 (?:(?<time>" ISO_TIME
     ")|-) (?:-|(?<host>\\S++)) (?:-|(?<program>\\S++)) "
@@ -252,11 +253,13 @@ static bool flatten(log_line *line, json_log *record)
     if (before.len)
         sim_text_put(&line->flat, before.at[before.len - 1] == ':' ? " " : ": ");
     if (json_log_length(object) != object.len ||
-        !json_log_flatten(object, &line->arena, record, &line->flat))
+        !json_log_flatten(object, line->server_field, &line->arena, record, &line->flat))
         return false;
     /* An object without a message that follows other text is only an argument of that text. */
     const bool is_record = record->has_message || !before.len;
     if (is_record) {
+        line->lacks_message = !record->has_message && !record->is_envelope;
+        set_if_present(&line->server, (log_span){record->server, strlen(record->server)});
         set_if_present(record->is_envelope ? &line->outer_time : &line->json_time,
                        (log_span){record->time, strlen(record->time)});
         set_if_present(&line->host, (log_span){record->host, strlen(record->host)});
@@ -337,17 +340,23 @@ size_t log_line_read(log_line *line, log_span raw)
     raw.len = first_record(raw);
     sim_arena_clear(&line->arena);
     line->host = line->program = line->process = (log_span){"", 0};
-    line->outer_time = line->json_time = line->host;
+    line->outer_time = line->json_time = line->server = line->host;
+    line->is_cut_json = line->lacks_message = false;
     line->text = line->whole = cleaned(raw, &line->layers[0]);
     remove_host_column(line);
     /* An envelope is a collector's JSON record, whose message is the next layer. */
     json_log record = {.is_envelope = true};
     for (size_t layer = 1; layer < LOG_LINE_LAYERS_MAX && record.is_envelope; layer++) {
         remove_prefixes(line);
-        if (!flatten(line, &record))
+        if (!flatten(line, &record)) {
+            line->is_cut_json = line->text.len > 2 && memcmp(line->text.at, "{\"", 2) == 0 &&
+                                !json_log_length(line->text);
             break;
+        }
         line->text = cleaned((log_span){line->flat.at, line->flat.len}, &line->layers[layer]);
     }
+    set_if_present(&line->host, line->server);
+    line->has_server_field |= line->server.len > 0;
     apply_heading(line, raw);
     line->is_json = record.has_message;
     line->json_level =

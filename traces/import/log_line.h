@@ -15,8 +15,13 @@ typedef struct log_line {
     log_span more;  /* the further lines of a JSON record's message */
     log_span host, program, process;
     log_span outer_time, json_time, json_level;
-    bool is_json;          /* the server's own line is a JSON record with a message */
-    bool is_under_heading; /* whose fields `text` now ends with */
+    bool is_json;             /* the server's own line is a JSON record with a message */
+    bool is_cut_json;         /* a JSON record that does not end */
+    bool lacks_message;       /* a JSON record without a known field for its message or line */
+    const char *server_field; /* see log_options */
+    log_span server;          /* its value, which replaces the host */
+    bool has_server_field;    /* in any line so far */
+    bool is_under_heading;    /* whose fields `text` now ends with */
     log_pattern *prefix, *stamp, *heading;
     sim_key_table headings;      /* of this file, each with its indentation */
     sim_key_table host_headings; /* by host: the number of its latest heading, or 0 */

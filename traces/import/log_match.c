@@ -39,6 +39,7 @@ log_matcher *log_matcher_new(const log_options *options)
 {
     log_matcher *m = sim_alloc(sizeof *m);
     log_line_init(&m->line);
+    m->line.server_field = options->server_field;
     keyword_add(&m->keywords, " raft ", &m->raft_word_in);
     for (uint32_t f = 0; f < options->formats_n; f++) {
         log_format *format = options->formats[f];
@@ -215,6 +216,12 @@ static bool apply_format(log_import *import, uint8_t number)
     const log_format *format = import->options.formats[number];
     format_state *state = &m->formats[number];
     const bool is_early = !m->has_raft_facts; /* no format has found a Raft fact yet */
+    /* A pattern would read only half of such a record. A user's format may need no message. */
+    if (m->line.is_cut_json || (m->line.lacks_message && format->built_in)) {
+        import->files[import->result.files_n - 1].has_cut_lines |= m->line.is_cut_json;
+        count_not_understood(import, state);
+        return true;
+    }
     attempt result;
     if (!apply_rules(import, number, &result))
         return false;
@@ -286,9 +293,9 @@ static void keep_hash(log_import *import)
     const bool needs_outer_time = !file->has_own_stamps && !m->is_timeless;
     uint64_t hash = sim_hash_bytes(0, line->text.at, line->text.len);
     hash = sim_hash_bytes(hash, line->json_time.at, line->json_time.len);
-    if (needs_outer_time)
+    if (needs_outer_time && line->outer_time.len)
         hash = sim_hash_bytes(hash, line->outer_time.at, line->outer_time.len);
-    if (needs_outer_time || precision == LOG_WHOLE_SECONDS)
+    if ((needs_outer_time || precision == LOG_WHOLE_SECONDS) && line->host.len)
         hash = sim_hash_bytes(hash, line->host.at, line->host.len);
     SIM_APPEND(file->hashes, file->hashes_n, file->hashes_capacity, hash);
 }
@@ -311,7 +318,8 @@ static bool apply_formats(log_import *import)
         if (m->formats[f].keyword_in == m->serial || !format->keywords.n) {
             if (!apply_format(import, f))
                 return false;
-        } else if (m->raft_word_in == m->serial && format->built_in && may_be_chosen) {
+        } else if (m->raft_word_in == m->serial && format->built_in && may_be_chosen &&
+                   !m->line.is_cut_json) {
             /* No rule is tried, but the line may be a warning about Raft. */
             m->reading = (reading){0};
             log_remark_on_line(import, f, NULL, /*is_early=*/false);

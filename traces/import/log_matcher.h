@@ -62,6 +62,7 @@ typedef struct log_matcher {
     const log_pattern *match, *each; /* whose groups fill the fields; `each` may be NULL */
     sim_text value;                  /* of the field that was filled last */
     bool value_begins_line, value_ends_line;
+    bool value_is_key;         /* of a JSON field, which a pattern has taken by its place */
     bool value_runs_into_date; /* "term 52025-03-01": the line had no newline */
     sim_key_table parts;       /* by stream and process: the number of the current part */
     sim_key_table repeats;     /* by latest_alike()'s key: 1 + the latest fact's position */

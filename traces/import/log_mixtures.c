@@ -2,7 +2,7 @@
  *
  * Lines that do not name their server are taken to be from one. If somebody has merged several
  * logs, that server would lead, time out and vote for itself all at once, and every statement
- * about it would be false. So such a stream gives no facts.
+ * about it would be false. So the import is refused.
  *
  * A log at the level WARN omits elections, a former leader's threads log late, and an excerpt
  * may have gaps. The rules about roles and terms therefore need lines that are close in time.
@@ -161,31 +161,25 @@ static contradiction check(const log_labels *labels, conduct *c, const log_fact 
     return (contradiction){0};
 }
 
-static void report(log_labels *labels, log_stream *stream, contradiction found)
+bool log_refuse_mixture(log_import *import, const log_fact *fact, const char *reason)
 {
-    log_import *import = labels->import;
-    log_result *result = &import->result;
-    const char *host = import->parts[stream->part].host;
-    const char *name = *host ? host : log_file_of(import, found.one)->name;
-    log_warn(import,
-             "%s seems to hold several servers (%s and %s), and is left out. If it is from one "
-             "server, add %s",
-             name, log_place(import, found.one), log_place(import, found.other),
-             log_server_option(import, name, NULL));
-    if (result->mixtures_n < LOG_MIXTURES_MAX)
-        result->mixtures[result->mixtures_n++] =
-            (log_mixture){name,
-                          found.what,
-                          {{log_file_of(import, found.one)->name, found.one->line, 0},
-                           {log_file_of(import, found.other)->name, found.other->line, 0}}};
-    stream->is_mixture = true;
+    const char *host = import->parts[fact->part].host;
+    const char *name = *host ? host : log_file_of(import, fact)->name;
+    sim_text hint = sim_text_formatted(
+        "give each server its own file or prefix, or name the JSON field that separates them "
+        "with --server-field PATH. If it is from one server, add %s",
+        log_server_option(import, name, NULL));
+    log_refuse(import, log_text(import, hint.at, hint.len),
+               "%s seems to hold several servers that cannot be told apart: %s", name, reason);
+    sim_text_free(&hint);
+    return false;
 }
 
 /* NULL if the fact's stream is not taken for one server, or if the user has said that it is. */
 static log_stream *stream_to_check(const log_labels *labels, const log_fact *fact)
 {
     log_stream *stream = log_stream_of(labels, fact);
-    if (stream->author.second || stream->author.labels[LABEL_GIVEN] || stream->is_mixture)
+    if (stream->author.second || stream->author.labels[LABEL_GIVEN])
         return NULL;
     if (fact->group || fact->cluster) /* its stream may hold other groups or clusters */
         return NULL;
@@ -200,7 +194,7 @@ static int by_time(const void *a, const void *b)
 
 /* Logs that were joined end to end contradict each other only in the order of time. Terms do
  * not count here, because they also fall in that order after a clock was set back. */
-static void check_in_time(log_labels *labels)
+static contradiction check_in_time(const log_labels *labels)
 {
     const log_import *import = labels->import;
     const log_fact **sorted =
@@ -211,29 +205,15 @@ static void check_in_time(log_labels *labels)
         if (stream_to_check(labels, &import->facts.at[i]))
             sorted[n++] = &import->facts.at[i];
     qsort((void *)sorted, n, sizeof(const log_fact *), by_time);
-    for (size_t i = 0; i < n; i++) {
-        log_stream *stream = stream_to_check(labels, sorted[i]);
+    contradiction found = {0};
+    for (size_t i = 0; i < n && !found.what; i++) {
         conduct *c = &conducts[import->parts[sorted[i]->part].stream];
         c->stated = c->voted = NULL;
-        const contradiction found = stream ? check(labels, c, sorted[i]) : (contradiction){0};
-        if (found.what)
-            report(labels, stream, found);
+        found = check(labels, c, sorted[i]);
     }
     free(conducts);
     free((void *)sorted);
-}
-
-static void remove_mixtures(const log_labels *labels)
-{
-    log_import *import = labels->import;
-    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
-        if (!log_stream_of(labels, fact)->is_mixture)
-            continue;
-        if (fact == import->facts.at || !log_is_same_line(fact - 1, fact))
-            log_discount_lines(import, 1U + fact->replaced);
-        fact->kind = FACT_REMOVED;
-    }
-    log_sort(&import->facts, log_by_order);
+    return found;
 }
 
 /* Whether any fact that the checks may use lacks its server. */
@@ -246,29 +226,33 @@ static bool has_unnamed_lines(log_facts all)
     return false;
 }
 
-void log_remove_mixtures(log_labels *labels)
+bool log_check_mixtures(const log_labels *labels)
 {
     log_import *import = labels->import;
     if (!has_unnamed_lines(import->facts))
-        return;
+        return true;
     conduct *conducts = sim_alloc((import->parts_n + 1) * sizeof *conducts);
     bool returns = false; /* two facts in a row have the same stream, and go back in time */
     const log_fact *previous = NULL;
-    for (size_t i = 0; i < import->facts.n; i++) {
+    contradiction found = {0};
+    for (size_t i = 0; i < import->facts.n && !found.what; i++) {
         const log_fact *fact = &import->facts.at[i];
-        log_stream *stream = stream_to_check(labels, fact);
-        if (!stream)
+        if (!stream_to_check(labels, fact))
             continue;
-        const contradiction found = check(labels, &conducts[fact->part], fact);
-        if (found.what)
-            report(labels, stream, found);
+        found = check(labels, &conducts[fact->part], fact);
         returns |= previous && fact->at_us < previous->at_us &&
                    import->parts[previous->part].stream == import->parts[fact->part].stream;
         previous = fact;
     }
     free(conducts);
-    if (returns)
-        check_in_time(labels);
-    if (import->result.mixtures_n)
-        remove_mixtures(labels);
+    if (returns && !found.what)
+        found = check_in_time(labels);
+    if (!found.what)
+        return true;
+    sim_text reason =
+        sim_text_formatted("one server would not %s (%s and %s)", found.what,
+                           log_place(import, found.one), log_place(import, found.other));
+    log_refuse_mixture(import, found.one, reason.at);
+    sim_text_free(&reason);
+    return false;
 }

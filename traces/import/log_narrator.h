@@ -59,9 +59,10 @@ typedef struct narrator {
     uint32_t retired;               /* the latest leader, if it resigned before the period */
     uint64_t leader_term;           /* 0: unknown */
     uint64_t quorum;                /* the latest that was told since a list of voters, or 0 */
-    sim_set removed;                /* from the voters, by a leader's own list */
+    sim_set removed;                /* no voters, by a leader's own list */
     bool has_bare_requests;         /* a line has shown an arrival without its term */
     const log_fact *listing;        /* the latest list of voters */
+    size_t fatal_lines_told;        /* of the setting's */
 } narrator;
 
 /* ---- log_event_roles.c ---- */

@@ -1,5 +1,7 @@
 /* log_recording.c - the last stage of an import. It turns --since and --until into times, finds
  * the voters for the header, and has log_events.c write the events of each cluster. */
+#include "sim/base/compare.h"
+#include "sim/base/memory.h"
 #include "traces/import/log_events.h"
 #include "traces/import/log_remarks.h"
 
@@ -55,9 +57,11 @@ static void remove_ambiguous_lists(log_import *import)
         const sim_set itself_and_twins = ~import->distinct[id];
         ambiguous |= itself_and_twins & ~import->logged;
     }
-    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++)
+    for (log_fact *fact = import->facts.at; fact < import->facts.at + import->facts.n; fact++) {
+        fact->nonvoters &= ~(ambiguous | fact->voters);
         if (fact->voters & ambiguous)
             fact->kind = FACT_REMOVED;
+    }
 }
 
 /* The last list before the period, or else the first one; 0 if there is none. */
@@ -94,6 +98,31 @@ static void tell_first_remark(event_writer *w)
     }
 }
 
+static int by_time(const void *a, const void *b)
+{
+    const log_fact *x = a, *y = b;
+    return x->at_us != y->at_us ? SIM_COMPARE(x->at_us, y->at_us)
+                                : SIM_COMPARE(x->line, y->line);
+}
+
+/* A server's last words, such as a panic, are drawn although no pattern understands them. The
+ * caller frees the array. */
+static log_facts list_fatal_lines(const log_import *import, const log_setting *setting)
+{
+    log_facts lines = {sim_alloc((import->runs_n + 1) * sizeof *lines.at), 0};
+    for (size_t i = 0; i < import->runs_n; i++) {
+        log_fact line = import->runs[i].first;
+        if (import->runs[i].level != LOG_LEVEL_FATAL || line.kind != FACT_REMOVED ||
+            !line.server)
+            continue;
+        line.at_us += log_clock_shift(&import->result, (sim_id)line.server, line.at_us);
+        if (line.at_us >= setting->since_us && line.at_us <= setting->until_us)
+            lines.at[lines.n++] = line;
+    }
+    qsort(lines.at, lines.n, sizeof *lines.at, by_time);
+    return lines;
+}
+
 /* Returns the number of events. */
 static uint64_t write_clusters(log_import *import)
 {
@@ -108,12 +137,15 @@ static uint64_t write_clusters(log_import *import)
     if (setting.since_us > setting.until_us)
         return 0;
     remove_ambiguous_lists(import);
-    if (!setting.has_sections) /* otherwise each cluster has its own */
+    if (!setting.has_sections) { /* otherwise these would belong to one of the clusters */
         setting.voters = first_voters(all, setting.since_us);
+        setting.fatal_lines = list_fatal_lines(import, &setting);
+    }
     event_writer writer = event_writer_open(import, setting.voters);
     writer.earliest_us = setting.since_us;
     for (log_facts cluster = {0}; log_next_cluster(all, &cluster);)
         log_tell_cluster(&writer, &setting, cluster);
+    free(setting.fatal_lines.at);
     log_list_remarks(import, setting.since_us, setting.until_us);
     if (!writer.seq)
         tell_first_remark(&writer);

@@ -4,6 +4,7 @@
  * Each take_ function returns false if reading must stop: the import is refused, or the rest of
  * an optional file is left out. */
 #include "sim/base/memory.h"
+#include "traces/import/cut_lines.h"
 #include "traces/import/log_names.h"
 #include "traces/import/utf16.h"
 
@@ -18,6 +19,7 @@ typedef struct scanner {
     sim_text begun;       /* a line that continues in the next chunk */
     size_t begun_bytes;   /* including those that were too many to keep */
     char line_end;        /* '\n' or '\r'; 0 until the first chunk has shown which */
+    size_t cut_width;     /* see cut_lines.h; the first chunk shows it */
     bool optional;        /* see log_source */
     bool may_be_binary;   /* a chunk with some of the current line has bytes that text lacks */
     bool binary_reported; /* one warning is enough for a file */
@@ -81,6 +83,10 @@ static bool take_line(scanner *s, log_span line)
     s->file->lines++;
     if (s->may_be_binary && line.len <= LOG_LINE_BYTES_MAX && !check_for_binary(s, line))
         return false;
+    if (line.len <= LOG_LINE_BYTES_MAX && cut_lines_is_cut(line, &s->cut_width)) {
+        s->file->has_cut_lines = true;
+        line = cut_lines_whole_words(line);
+    }
     if (line.len <= LOG_LINE_BYTES_MAX)
         return log_match_line(s->import, line);
     s->import->result.too_long++;
@@ -94,8 +100,10 @@ static bool take_line(scanner *s, log_span line)
 
 static bool take_text(scanner *s, const char *at, size_t len)
 {
-    if (!s->line_end)
+    if (!s->line_end) {
         s->line_end = !memchr(at, '\n', len) && memchr(at, '\r', len) ? '\r' : '\n';
+        s->cut_width = cut_lines_width((log_span){at, len}, s->line_end);
+    }
     const bool has_binary = has_control_bytes(at, len);
     s->may_be_binary |= has_binary;
     for (const char *const stop = at + len; at < stop;) {
@@ -146,6 +154,21 @@ static bool take_utf8_part(scanner *s, log_source source, char *chunk, size_t le
     return true;
 }
 
+/* Returns where plain text begins in what should be UTF-16, or else `len`. In UTF-16, every
+ * other byte of an ASCII text is 0. */
+static size_t plain_text_in(const char *bytes, size_t len)
+{
+    enum { PLAIN_BYTES_MIN = 48 };
+    size_t start = 0;
+    for (size_t i = 0; i < len; i++) {
+        if ((int8_t)bytes[i] < '\t')
+            start = i + 1;
+        else if (i + 1 - start == PLAIN_BYTES_MIN)
+            return start;
+    }
+    return len;
+}
+
 /* Half a character at the end is no error, because a log may be cut anywhere. */
 static bool take_utf16_part(scanner *s, log_source source, char *chunk, size_t len)
 {
@@ -154,12 +177,20 @@ static bool take_utf16_part(scanner *s, log_source source, char *chunk, size_t l
     bool taken = true;
     for (bool is_last = false; taken && !is_last;) {
         sim_decode_error error;
-        is_last = len < CHUNK_BYTES;
+        const size_t utf16_len = plain_text_in(chunk, len);
+        const bool is_mixed = utf16_len < len;
+        is_last = len < CHUNK_BYTES || is_mixed;
+        len = utf16_len;
         if (utf16_convert(encoding, chunk, &len, /*is_last=*/false, &text, &error))
             taken = take_converted(s, &text, is_last);
         else
             taken = log_refuse(s->import, error.hint, "%s:%" PRIu64 ": %s", s->file->name,
                                s->file->lines + error.line, error.text);
+        if (taken && is_mixed)
+            taken = log_refuse(
+                s->import, "import its parts separately, or convert them to UTF-8",
+                "%s:%" PRIu64 ": this file begins in UTF-16, and goes on in another encoding",
+                s->file->name, s->file->lines + 1);
         len += source.read(source.self, chunk + len, CHUNK_BYTES - len);
     }
     sim_text_free(&text);

@@ -17,6 +17,8 @@ static void note_place_of_value(log_matcher *m, log_span group)
     const char *const line_end = m->line.text.at + m->line.text.len;
     m->value_begins_line |= group.at == m->line.text.at;
     m->value_ends_line |= end == line_end;
+    m->value_is_key |= m->line.is_json && group.len &&
+                       (memchr(group.at, '=', group.len) || (end < line_end && *end == '='));
     /* In "term 52025-03-01", the group ends with a year, and "-03-" follows. */
     m->value_runs_into_date |=
         group.len >= 4 && line_end - end > 3 && (*end == '-' || *end == '/') && end[3] == *end;
@@ -53,7 +55,8 @@ static log_span fill_field(log_matcher *m, const log_step *step, int field)
     const bool is_sentence = field == FIELD_WHY || field == FIELD_TEXT;
     char name[LOG_GROUP_NAME_BYTES];
     sim_text_clear(&m->value);
-    m->value_begins_line = m->value_ends_line = m->value_runs_into_date = false;
+    m->value_begins_line = m->value_ends_line = m->value_runs_into_date = m->value_is_key =
+        false;
     for (const char *s = step->fields[field]; s && *s;) {
         if (*s != '$' || !log_group_name(s + 1, name)) {
             sim_text_char(&m->value, *s++);
@@ -74,7 +77,7 @@ static uint32_t read_label(log_import *import, const log_step *step, int field, 
     static const char *const wildcards[] = {"0.0.0.0:", "[::]:", ":"};
     const log_words *none = &import->options.formats[fact->format]->none;
     const log_span word = fill_field(import->matcher, step, field);
-    if (!word.len || word.len > QUOTE_BYTES_MAX)
+    if (!word.len || word.len > QUOTE_BYTES_MAX || import->matcher->value_is_key)
         return 0;
     for (uint32_t i = 0; i < none->n; i++)
         if (strcmp(word.at, none->at[i]) == 0)
@@ -107,7 +110,8 @@ static bool keep_identity(log_import *import, const log_step *step, log_fact fac
             continue;
         import->labels.at[label].value |= 1U << sort;
         if (first)
-            sim_key_number(&import->links, &(log_link){fact.format, first, label},
+            sim_key_number(&import->links,
+                           &(log_link){fact.format, first, label, import->result.files_n - 1},
                            sizeof(log_link));
         else
             first = label;

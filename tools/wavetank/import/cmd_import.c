@@ -14,6 +14,9 @@ static const cmd_option options[] = {
     [IMPORT_SERVER] = {"server", 0, "NAME=A,B",
                        "these IDs, addresses, hosts or files are one server; repeatable",
                        .repeats = CMD_REPEATABLE},
+    [IMPORT_SERVER_FIELD] = {"server-field", 0, "PATH",
+                             "the JSON field that separates the servers, such as labels.pod",
+                             .repeats = CMD_ONCE},
     [IMPORT_GROUP] =
         {"group", 0, "ID",
          "only this Raft group, such as a range of CockroachDB or a region of TiKV",
@@ -45,7 +48,8 @@ const cmd cmd_import = {
         "begins with the state that the earlier lines show. In a log with Raft groups, lines "
         "that name no group, such as a shutdown, count only with --group.\n\n"
         "The exit code is 0 if a recording was written, even if it shows a violation. It is 2 "
-        "if the input has no Raft line, or a log cannot be read.",
+        "if the input has no Raft line, a log cannot be read, or its servers cannot be told "
+        "apart.",
     .examples = "wavetank import s1.log s2.log s3.log\twho led when\n"
                 "wavetank import logs/ --since 02:00 --until 02:15\tone period of the night\n"
                 "wavetank import tikv.log --group 48\tone region\n"

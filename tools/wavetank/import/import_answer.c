@@ -215,7 +215,7 @@ static void put_changes(const import_summary *s, sim_text *out)
                         "These logs show that %s was elected in term %" PRIu64
                         ", and no later change of leader",
                         s->t->names[h->leaderships->leader], h->leaderships->term);
-    } else if (!h->leaderships_n && (s->result->mixtures_n || !s->why.lines_n)) {
+    } else if (!h->leaderships_n && !s->why.lines_n) {
         sim_text_put(out, "These logs do not show who leads");
     } else {
         sim_text_put(out, h->leaderships_n ? "These logs show no change of leader"
@@ -486,16 +486,31 @@ static const trace_event *last_complaint(const import_summary *s)
     return open.n && s->why.lines_n ? open.at[open.n - 1] : NULL;
 }
 
-static void put_mixture(const trace *t, const log_mixture *mixture, sim_text *out)
+/* The last few, in the order of time. */
+static void put_member_changes(const import_summary *s, sim_text *out)
 {
-    trace_put_source(t, mixture->name, out);
-    sim_text_format(out, " seems to hold several servers, because one server would not %s (",
-                    mixture->contradiction);
-    import_put_cited_line(t, mixture->lines[0], out);
-    sim_text_put(out, " and ");
-    import_put_cited_line(t, mixture->lines[1], out);
-    sim_text_put(out,
-                 "). No leader is taken from it. Give each server its own file or prefix.\n");
+    const log_remark *latest[IMPORT_QUOTED_MAX + 1]; /* the newest first */
+    size_t n = 0;
+    const log_remark *const end = s->result->remarks + s->result->remarks_n;
+    for (const log_remark *r = s->result->remarks; r < end; r++) {
+        if (r->subject != LOG_ABOUT_MEMBERS || !r->writer)
+            continue;
+        size_t place = n;
+        for (; place && latest[place - 1]->first.wall_us <= r->first.wall_us; place--)
+            latest[place] = latest[place - 1];
+        latest[place] = r;
+        if (n < IMPORT_QUOTED_MAX)
+            n++;
+    }
+    while (n--) {
+        sim_text_put(out, "Members: ");
+        trace_put_printable(latest[n]->writer, out);
+        sim_text_char(out, ' ');
+        trace_put_printable(latest[n]->text, out);
+        sim_text_put(out, " (");
+        import_put_cited_line(s->t, latest[n]->first, out);
+        sim_text_put(out, ")\n");
+    }
 }
 
 void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
@@ -533,10 +548,10 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
         trace_put_evidence(s->t, complaint, out);
         import_put_citation(s->t, complaint, out);
     }
-    for (uint32_t i = 0; i < s->result->mixtures_n; i++)
-        put_mixture(s->t, &s->result->mixtures[i], out);
     for (size_t i = 0; i < s->unexplained_n && i < IMPORT_QUOTED_MAX; i++)
         import_put_unexplained(s, &s->unexplained[i], out);
+    if (!found.n && !lacks_leader) /* beside an incident, a change is named as a coincidence */
+        put_member_changes(s, out);
     if (complaint && is_about_own_seat(complaint))
         sim_text_format(
             out,
@@ -547,7 +562,7 @@ void import_put_answer(const import_summary *s, import_gaps gaps, sim_text *out)
                           "server has lost its data or was given other members.\n");
     else if (first || s->why.lines_n)
         put_next_step(s, first, out);
-    else if (!s->result->tally.used && !s->result->mixtures_n)
+    else if (!s->result->tally.used)
         sim_text_put(out,
                      "No line shows a server's role. Add the earlier lines, also those of the "
                      "level INFO, to learn more.\n");

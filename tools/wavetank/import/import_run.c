@@ -85,6 +85,7 @@ static int read_options(const cmd_args *args, const char **servers, log_options 
         return CMD_USAGE;
     options->has_zone = zone != NULL;
     options->group = args->value[IMPORT_GROUP];
+    options->server_field = args->value[IMPORT_SERVER_FIELD];
     options->year = (int)year;
     options->servers = servers;
     options->servers_n = cmd_values(args, IMPORT_SERVER, servers);

@@ -18,12 +18,13 @@
 #define MARGIN_US (10 * LOG_SECOND) /* around an incident */
 #define ALWAYS_US (INT64_MAX / 2)
 
-typedef enum occasion_kind { ELECTION, DIAGNOSIS, START, REMOVAL } occasion_kind;
+typedef enum occasion_kind { ELECTION, DIAGNOSIS, START, REMOVAL, CATCH_UP } occasion_kind;
 
 typedef struct occasion { /* something in the report that may account for lines */
     occasion_kind kind;
     int64_t from_us, until_us;
-    sim_id server;            /* that starts or is removed */
+    sim_id server;            /* that starts, is removed or catches up */
+    sim_id leader;            /* of a CATCH_UP */
     bool has_stop;            /* before that; the occasion then begins there */
     const trace_diagnosis *d; /* of a DIAGNOSIS */
 } occasion;
@@ -34,6 +35,7 @@ typedef struct survey {
     size_t n, capacity;
     const trace_event *seated[SIM_NODES_MAX + 1]; /* its latest leader or campaign */
     const trace_event *contact[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1]; /* the latest, by peer */
+    sim_set voters;                                                   /* by the latest list */
     sim_set removed; /* from the voters, and not added again */
 } survey;
 
@@ -127,7 +129,7 @@ static void read_events(survey *v)
                               stops[id] ? time_of(v, stops[id]) : time_of(v, e) - LOG_MINUTE,
                               time_of(v, e),
                               id,
-                              stops[id] != NULL});
+                              .has_stop = stops[id] != NULL});
             stops[id] = NULL;
         } else if (e->kind == SIM_EVENT_CONFIG) {
             for (sim_id gone = 0; (gone = sim_next(voters & ~e->as->config.now.voters, gone));)
@@ -135,7 +137,7 @@ static void read_events(survey *v)
                                   time_of(v, stops[gone] ? stops[gone] : e),
                                   time_of(v, e),
                                   gone,
-                                  stops[gone] != NULL});
+                                  .has_stop = stops[gone] != NULL});
             v->removed = (v->removed | voters) & ~e->as->config.now.voters;
             voters = e->as->config.now.voters;
         } else if (e->kind == SIM_EVENT_DELIVER) {
@@ -144,11 +146,18 @@ static void read_events(survey *v)
                    trace_observes(e, SIM_OBSERVED_LEADER)) {
             v->contact[id][e->as->text.peer] = e;
         }
+        if (trace_observes(e, SIM_OBSERVED_REACHABLE))
+            add(v, (occasion){.kind = CATCH_UP,
+                              time_of(v, e) - LOG_MINUTE,
+                              time_of(v, e),
+                              e->as->text.peer,
+                              id});
         if (trace_observes(e, SIM_OBSERVED_LEADER) || trace_campaigns(e))
             v->seated[id] = e;
         if (e->kind == SIM_EVENT_SECTION)
             voters = 0;
     }
+    v->voters = voters;
 }
 
 /* ---- what accounts for a line ---- */
@@ -211,13 +220,42 @@ static bool absence_accounts_for(const survey *v, const occasion *o, const log_r
     return o->kind == START && is_writer && is_since(v, v->contact[r->server][r->peer], us);
 }
 
+/* A follower rejects entries until its leader has found the end of its log.  Both warn of that.
+ * A refused vote differs from it by its reason. */
+static bool catch_up_accounts_for(const occasion *o, const log_remark *r)
+{
+    if (r->level != LOG_LEVEL_WARNING)
+        return false;
+    if (r->subject == LOG_ABOUT_ROUTINE)
+        return r->server == o->server;
+    return r->subject == LOG_ABOUT_ELECTION && r->server == o->leader && r->peer == o->server &&
+           !*r->text;
+}
+
 static bool accounts_for(const survey *v, const occasion *o, const log_remark *r, int64_t us)
 {
     if (o->kind == DIAGNOSIS)
         return diagnosis_accounts_for(o->d, r);
+    if (o->kind == CATCH_UP)
+        return catch_up_accounts_for(o, r);
     if (o->kind == ELECTION)
         return r->subject == LOG_ABOUT_ELECTION && r->server;
     return absence_accounts_for(v, o, r, us);
+}
+
+/* Whether the members were changed in the minute before this time. */
+static bool follows_change_of_members(const survey *v, int64_t us)
+{
+    const log_result *result = v->s->result;
+    for (const log_remark *r = result->remarks; r < result->remarks + result->remarks_n; r++) {
+        if (r->subject != LOG_ABOUT_MEMBERS)
+            continue;
+        const int64_t change_us =
+            r->last.wall_us + log_clock_shift(result, r->server, r->last.wall_us);
+        if (us >= change_us && us <= change_us + LOG_MINUTE)
+            return true;
+    }
+    return false;
 }
 
 /* A line without a stamp may belong to any occasion. */
@@ -225,9 +263,10 @@ static bool is_line_explained(const survey *v, const log_remark *r, log_cited_li
 {
     const int64_t us = line.wall_us + log_clock_shift(v->s->result, r->server, line.wall_us);
     /* A server's "I am no voter" is past once it follows or campaigns, and is right once it
-     * has been removed. */
+     * has been removed.  No list shows the removal of a server whose ID is unknown. */
     if (r->subject == LOG_ABOUT_ITS_SEAT)
-        return is_since(v, v->seated[r->server], us) || sim_has(v->removed, r->server);
+        return is_since(v, v->seated[r->server], us) || sim_has(v->removed, r->server) ||
+               (!sim_has(v->voters, r->server) && follows_change_of_members(v, us));
     for (const occasion *o = v->occasions; o < v->occasions + v->n; o++)
         if ((!line.wall_us || (us >= o->from_us && us <= o->until_us)) &&
             accounts_for(v, o, r, us))

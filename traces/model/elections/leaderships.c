@@ -426,8 +426,10 @@ static void read_event(succession *s, const trace_event *e)
         server->term = e->delta->term;
     if (e->kind == SIM_EVENT_CONFIG && e->as->config.now.voters) {
         const trace_leadership *newest = newest_of(s);
+        /* A log may lack the earlier list, or name the removed server by another word. */
+        const sim_set before = e->origin ? sim_first_nodes(s->nodes_n) : s->removed | s->voters;
         if (newest && newest->leader == e->node_id && !newest->ended)
-            s->removed = (s->removed | s->voters) & ~e->as->config.now.voters;
+            s->removed = before & ~e->as->config.now.voters;
         s->voters = e->as->config.now.voters;
     }
     if (e->kind == SIM_EVENT_RESTART)
