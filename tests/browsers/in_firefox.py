@@ -1,9 +1,10 @@
-"""The playground's drafts and links in Firefox, for `.ci/long firefox`."""
+"""The playground's drafts, links and downloads in Firefox, for `.ci/long firefox`."""
 
 from firefox import Firefox
 
 TEXT = "$('text').value"
 RESULT = "$('result').textContent"
+CONTROL_V = "\ue009v\ue000"
 CONTROL_Z = "\ue009z\ue000"
 
 
@@ -55,3 +56,34 @@ def test_a_link_shows_the_verdict_and_the_event_in_another_playground(t):
         b.open("file://" + t.path("page.html") + b.value("location.hash"))
         b.wait(RESULT)
         assert b.value(seen) == sent and sent[0] == "failed"
+
+
+def test_a_copied_link_and_a_download_have_the_settings_in_their_text(t):
+    t.write("a.scenario", 'scenario "Seven"\ncluster 3\nseed 42\ntimeout n1\nexpect n1 candidate\n')
+    t.wavetank("run", "--html", "--seed", "7", "--option", "pre_vote=on", "a.scenario").expect(1)
+    t.wavetank("page", "--out", "page.html", t.write("b.scenario", "cluster 1\n")).expect(0)
+    whole = t.read("a.scenario").replace("seed 42", "option pre_vote on\nseed 7")
+    page = "file://" + t.path("page.html")
+    with Firefox(t.path("profile")) as b:
+        b.open("file://" + t.path("out/html/a.html"))
+        b.wait(RESULT)
+        b.click("#share")
+        b.wait("$('share').textContent === 'Copied'")
+        b.type("#command", CONTROL_V)
+        b.wait("$('command').value.startsWith('file://')")
+        link = b.value("$('command').value").split("#")[1]
+        b.open(f"{page}#{link}")
+        b.wait(RESULT)
+        assert b.value(f"[{TEXT}, {RESULT}]") == [whole, "failed"]
+        for label in "Download the scenario", "Download as SVG":
+            b.click("#export")
+            b.click(f"#menu [data-label='{label}']")
+        assert b.downloaded("seven.scenario") == whole and "</svg>" in b.downloaded("seven.svg")
+        packed = link.split("&")[0]
+        b.open(f"{page}#{packed}&seed=9&bugs=vote_twice")  # as 0.15.0 wrote its links
+        b.wait(RESULT)
+        assert b.value(TEXT) == whole.replace("seed 7", "seed 9\nbug vote_twice")
+        for length in 2, 22, len(packed) - 1:
+            b.open(f"{page}#{packed[:length]}")
+            b.wait(RESULT)
+            assert "this link is incomplete" in b.value("$('why').textContent")

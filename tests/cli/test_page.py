@@ -172,8 +172,7 @@ def test_each_key_runs_the_scenario(t):
     b.value("redraw(shown)")  # as after the reruns, which must leave the caret alone
     b.press("Backspace", "Backspace")
     b.wait(RESULT + " == 'mistakes'")
-    b.wait("document.querySelectorAll('#colours .row')[5]?.querySelector('.mark')"
-           """?.textContent.includes("did you mean 'leader'")""")
+    b.wait("""$('remarks').textContent.includes("did you mean 'leader'")""")
     check(b.value("document.querySelector('.wrong').textContent") == "lead", "it is not underlined")
     check(b.value("$('pictures').classList.contains('old')"), "the old picture looks new")
     check("expect -" in b.value("$('help').textContent"), "no help for the line")
@@ -301,7 +300,7 @@ def test_a_scenario_is_a_link(t):
     b.wait(RESULT + " == 'passed'")
     check(b.value("$('text').value").endswith('note "♥"'), b.value("$('text').value"))
     b.open(t.path("page.html"), "#s=AAAA")
-    b.wait("$('text')?.value.includes('part of this link is missing')")
+    b.wait("$('why').textContent.includes('this link is incomplete')")
     b.value(f"location.hash = {link!r}")
     b.wait(RESULT + " == 'passed'")
 
@@ -878,6 +877,10 @@ def test_actions_in_the_ring_go_where_they_take_effect(t):
                         "expect n3 crashed\n") and b.value(RESULT) == "passed", text)
 
 
+def without_checksum(text):
+    return re.sub(r"(?m)^.* Checksum: .*\n", "", text)
+
+
 @pytest.mark.slow
 def test_a_menu_exports_each_view_and_diagram(t):
     b = ring(t, 'cluster 3\nsection "One"\nelect n1\nsection "Two"\nisolate n1\nelect n2\n')
@@ -888,10 +891,10 @@ def test_a_menu_exports_each_view_and_diagram(t):
         check(all(word in text for word in words), f"{view}: {text}")
     b.value("navigator.clipboard.writeText = async text => { window.copied = text; }")
     act(b, "#export", "Copy as PlantUML")
-    check(b.value("copied") == t.read("out/plantuml/a_2.puml"), b.value("copied"))
+    check(b.value("copied") == without_checksum(t.read("out/plantuml/a_2.puml")), b.value("copied"))
     b.press("Home")
     act(b, "#export", "Copy as Mermaid")
-    check(b.value("copied") == t.read("out/mermaid/a_1.mmd"), b.value("copied"))
+    check(b.value("copied") == without_checksum(t.read("out/mermaid/a_1.mmd")), b.value("copied"))
     check(not b.problems, b.problems)
 
 
@@ -992,7 +995,7 @@ def test_a_stored_run_can_be_changed(t):
     b.open(t.path("page.html"))
     b.wait(RESULT + " == 'passed'")
     events = b.value("JSON.stringify(shown.events)")
-    put_caret(b, 4)
+    put_caret(b, 5)
     b.type("# as it was")
     b.wait("shown !== subject")
     check(b.value("JSON.stringify(shown.events)") == events, "it runs with another seed")
@@ -1049,6 +1052,7 @@ def test_a_phone_shows_all_without_scrolling_aside(t):
     b = playground(t, ELECTS)
     b.size(390, 844, narrow=True)
     b.wait("innerWidth == 390 && document.scrollingElement.scrollWidth <= 390")
+    b.wait("shownJob.width === widthOfPictures()")
     b.click("[data-key=Home]")
     b.click("[data-key=n]")
     check(b.value("at") > 1, "the buttons do nothing")
@@ -1078,7 +1082,7 @@ def test_an_edited_trace_keeps_the_settings_of_its_run(t):
     b.wait("commands.length")
     put_caret(b, 1)
     b.type(" ")
-    b.wait("/n1 pre_candidate[^]*no leader/.test($('report').textContent)")
+    b.wait("shown !== subject && /n1 pre_candidate/.test($('report').textContent)")
 
 
 # ---- what one sees first ------------------------------------------------------------------------
@@ -1201,7 +1205,7 @@ def test_a_downloaded_scenario_has_the_settings_of_its_run(t):
     b.open(t.path("out/html/a.html"))
     b.wait(RESULT)
     t.wavetank("run", downloaded(t, b, "Download the scenario", ".scenario")).expect(1)
-    put_caret(b, 4)
+    put_caret(b, 5)
     b.type("# edited")
     b.wait(AT_REST)
     edited = downloaded(t, b, "Download the scenario", ".scenario")

@@ -19,6 +19,7 @@ TEXT = "$('text').value"
 NOTICE = "$('notice').textContent"
 STORED = "drafts.list().map(d => d.text)"
 MINE = 'scenario "Mine"\ncluster 3\nelect n1\n'
+FILL_STORAGE = "for (let n = 1 << 23; n; n >>= 1) withStorage(s => s.setItem(n, 'x'.repeat(n)))"
 CONTROL, SHIFT = 2, 8
 
 
@@ -159,7 +160,7 @@ def test_two_tabs_keep_both_texts_when_the_browser_is_closed(t):
 @pytest.mark.parametrize(
     "refusal",
     [
-        "for (let n = 1 << 23; n; n >>= 1) withStorage(s => s.setItem(n, 'x'.repeat(n)))",
+        FILL_STORAGE,
         "void Object.defineProperty(window, 'localStorage', { get() { throw new Error(); } })",
     ],
     ids=["full", "forbidden"],
@@ -177,6 +178,27 @@ def test_without_storage_the_page_says_so_and_works(t, refusal):
     b.wait("!!location.hash")
     reload(b)
     assert b.value(TEXT) == "# more\n" + MINE and not b.problems
+
+
+def test_a_reload_keeps_the_address_if_the_storage_has_refused_its_text(t):
+    b = playground(t, "cluster 3\n")
+    paste_over_all(b, MINE)
+    b.value(FILL_STORAGE)
+    b.type("# newer\n")
+    b.wait(f"textOfAddress(new URLSearchParams(location.hash.slice(1))).then(x => x === {TEXT})")
+    reload(b)
+    assert b.value(STORED) == [MINE + "# newer\n", MINE] and not b.value("$('unsaved').hidden")
+    assert b.value(TEXT) == MINE + "# newer\n"
+
+
+def test_a_reload_keeps_the_address_if_another_tab_has_changed_its_draft(t):
+    b = playground(t, "cluster 3\n")
+    paste_over_all(b, MINE)
+    b.wait("!!location.hash")
+    b.value("void drafts.save(draft, { ...draft, text: 'cluster 5', savedAt: Date.now() })")
+    for _ in range(2):
+        reload(b)
+        assert b.value(STORED) == ["cluster 5", MINE] and b.value(TEXT) == "cluster 5"
 
 
 def test_keys_the_ring_and_fix_share_one_history(t):
@@ -248,5 +270,5 @@ def test_nothing_names_the_hidden_bug(t):
     b.wait("!!selector.excerpt")
     texts = [ask(b, command) for command in ("goto 9999", "why", "frame", "info", "list")]
     b.value("keep(true)")
-    seen = "[shown, selector.excerpt, document.body.textContent, shownDownload, location.hash]"
+    seen = "[shown, selector.excerpt, document.body.textContent, location.hash]"
     assert "half_is_quorum" not in b.value(f"JSON.stringify({seen})") + "".join(texts)

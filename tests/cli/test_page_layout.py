@@ -107,3 +107,50 @@ def test_a_diagram_fits_a_laptop_with_legible_text(t, name):
     assert min(b.value(TEXT_SIZES)) > 10.99
     assert b.value("$('pictures').scrollWidth <= $('pictures').clientWidth")
     assert b.value("$('main').clientHeight") > 320
+
+
+def readme_scenario():
+    with open(f"{ROOT}/README.md", encoding="utf-8") as file:
+        return re.search(r"```scenario\n(.*?)```", file.read(), re.S)[1]
+
+
+@pytest.mark.parametrize(
+    ("right", "wrong"),
+    [
+        ("n3 follower", "n3 folower"),
+        ("pause n2", "pause n7"),
+        ("partition n3 | n1 n2", "partition n3 | n1"),
+        ("  heal", "  haelth"),
+        ("deliver n1 -> n2", "deliver n1 n2 n3"),
+        ("as five\n", "as five\n  hold InstallSnapshot\n"),  # a line without effect
+    ],
+)
+def test_a_mistake_and_its_hint_are_read_without_scrolling(t, right, wrong):
+    b = playground(t, "cluster 1\n")
+    b.size(1280, 800)
+    text = readme_scenario().replace(right, wrong)
+    done = t.wavetank("run", t.write("wrong.scenario", text))
+    problem, hint = re.search(r"error: (.*)\n(?:.*\|.*\n)+ += (.*)", done.out + done.err).groups()
+    b.value(f"$('text').focus(); replaceText({text!r})")
+    b.wait("!$('remarks').hidden")
+    shown = b.value("$('remarks').innerText")
+    assert problem in shown and hint.split("'wavetank help")[0] in shown
+    assert b.value("""(x => x.scrollWidth <= x.clientWidth && x.scrollHeight <= x.clientHeight &&
+        x.getBoundingClientRect().bottom <= innerHeight)($('remarks'))""")
+    b.value("putCaret(1)")
+    b.click("#remarks button")
+    assert shown.startswith(f"line {b.value('caret().line')}: ")
+
+
+def test_the_line_numbers_stay_while_one_types(t):
+    b = playground(t, "cluster 1\n")
+    b.size(1280, 800)
+    b.value("$('text').focus(); $('text').select()")
+    first, *others = readme_scenario().splitlines()[:6]
+    b.press(*first)
+    assert b.value("$('edit').scrollLeft") > 44, "the line fits"
+    assert b.value("getComputedStyle($('colours').firstChild, '::before').position") == "sticky"
+    for line in others:
+        b.press("Enter")
+        assert b.value("$('edit').scrollLeft") == 0
+        b.type(line)

@@ -1,5 +1,7 @@
 """A link of the playground shows its sender's verdict at its sender's event."""
 
+import json
+
 import pytest
 from harness import ROOT
 from page_outage import CUT, SHOP
@@ -8,6 +10,7 @@ from playground_page import (
     RESULT,
     act,
     close_the_browser,  # noqa: F401 (the fixture closes the shared browser)
+    downloaded,
     playground,
 )
 
@@ -15,6 +18,12 @@ pytestmark = pytest.mark.slow
 SEEN = f"[{RESULT}, at, shown.events.words, selector.names()]"
 SPLIT = "cluster 4\npartition n1 n2 | n3 n4\ntimeout n1\ntimeout n3\nsettle\n"
 SEEDED = "cluster 3\nawait leader within 5s\nexpect n1 leader or n2 leader\n"
+TEXT = "$('text').value"
+OWN_SEED = "cluster 3\nseed 42\ntimeout n1\n# it fails\nexpect n1 candidate\n"
+SETTINGS = ["--seed", "7", "--bug", "vote_twice", "--option", "pre_vote=on"]
+OLD_SETTINGS = "seed=7&bugs=vote_twice&options=pre_vote%3Don"  # as 0.15.0 wrote them
+WHOLE = OWN_SEED.replace("seed 42", "option pre_vote on\nseed 7\nbug vote_twice")
+OTHER = "cluster 3\nelect n1\nisolate n3\ntimeout n3\nexpect n3 candidate term 2\n"
 TIMEOUT = "cluster 3\ntimeout n1\nexpect n1 candidate\nexpect n1 term 1\n"
 
 
@@ -61,8 +70,12 @@ def test_a_link_and_a_draft_have_the_settings_of_their_run(t, text, options):
     show(t, b, "page.html")
     b.value("choose(drafts.list()[0].key)")
     b.wait(AT_REST)
-    assert b.value("shown.events.words") == seen[2]
-    show(t, b, "bad.html", "#" + b.value("linkOf(subject.text.replace('# edited', ''))"))
+    events = b.value("shown.events.words")
+    if "--keep-going" in options:  # no line means that, so it ends with the first edit
+        assert 2 < len(events) < len(seen[2]) and b.value(RESULT) == "failed"
+    else:
+        assert events == seen[2]
+    show(t, b, "bad.html", "#" + b.value(f"linkOf({json.dumps(t.read('a.scenario'))})"))
     assert b.value(RESULT) == seen[0], "a link of 0.14.0 has only the text"
     b.click("#tab_ring")
     act(b, "#new", "3 nodes")
@@ -91,3 +104,67 @@ def test_a_page_without_the_recording_shows_no_other_run(t):
     assert b.value("at") == 3
     show(t, b, "page.html", link)
     assert b.value(RESULT) == "cannot open" and not b.problems
+
+
+def stored_run_with_settings(t):
+    b = playground(t, "cluster 1\n")
+    t.write("own.scenario", OWN_SEED)
+    t.wavetank("run", *SETTINGS, "own.scenario").expect(1)
+    t.wavetank("page", "--out", "trace.html", "out/json/own.trace.jsonl").expect(0)
+    show(t, b, "trace.html")
+    return b
+
+
+@pytest.mark.parametrize("source", ["trace", "its link", "link", "old link", "old draft"])
+def test_the_text_in_the_editor_is_the_whole_run(t, source):
+    b = stored_run_with_settings(t)
+    events = b.value("shown.events.words.slice(1)")  # the first has the file's name
+    if source in ("its link", "link"):
+        show(t, b, "page.html" if source == "link" else "trace.html", copy_link(b))
+    elif source == "old link":
+        show(t, b, "page.html", f"#{b.value(f'linkOf({OWN_SEED!r})')}&{OLD_SETTINGS}&at=3")
+        assert b.value("at") == 3
+    elif source == "old draft":
+        old = json.dumps({"text": OWN_SEED, "settings": OLD_SETTINGS, "savedAt": 1})
+        b.value(f"localStorage['wavetank.draft.1'] = {json.dumps(old)}")
+        show(t, b, "page.html")
+        b.value("choose(drafts.list()[0].key)")
+        b.wait(AT_REST)
+    assert b.value(TEXT) == WHOLE and b.value("shown.events.words.slice(1)") == events
+    assert t.read(downloaded(t, b, "Download the scenario", ".scenario")) == WHOLE
+    act(b, "#plant", "vote_twice")
+    assert b.value("[shown.bugs, shown.seed]") == [[], "7"]
+    b.value("$('text').focus(); $('text').select()")
+    b.type(OTHER)
+    b.wait(AT_REST)
+    assert b.value(f"[{RESULT}, shown.seed]") == ["passed", "1"]
+    b.wait("history.state.keptAt")  # the address has the text
+    b.load("Page.reload")
+    b.wait(RESULT)
+    assert b.value(f"[{RESULT}, {TEXT}, drafts.list().length]") == ["passed", OTHER, 1]
+    assert not b.problems
+
+
+def test_a_stored_run_keeps_the_line_numbers_of_its_report(t):
+    b = stored_run_with_settings(t)
+    numbers = "[...$('colours').children].map(row => row.dataset.number).join('')"
+    assert b.value(numbers) == "1+++3456"
+    assert b.value("$('remarks').textContent").startswith("line 5: expected n1 candidate")
+    failed = "document.querySelector('.row.here:has(.mark.bad)').textContent"
+    assert b.value(failed).startswith("expect n1 candidate")
+    assert "pre_candidate" in b.value("$('colours').children[4].textContent")
+    b.click("#tab_ring")
+    act(b, "server 2", "crash")
+    assert b.value(TEXT) == WHOLE.replace("expect", "crash n3\nexpect")
+    assert b.value(numbers) == "123456789"
+
+
+def test_a_link_that_was_cut_short_says_so(t):
+    b = stored_run_with_settings(t)
+    packed = "#" + b.value(f"linkOf({OWN_SEED!r})")
+    cut = [packed[:n] for n in (2, 3, 4, 21, 22, 23, 24, -1)]
+    for link in [*cut, f"{packed}&{OLD_SETTINGS[:-8]}", "#seed=&sto", "#seed=&stored=1"]:
+        show(t, b, "page.html", link)
+        assert b.value("$('status').innerText").startswith("cannot open this link is incomplete")
+    b.value("choose(0)")
+    b.wait(f"{RESULT} === 'passed' && !$('scenario').hidden")

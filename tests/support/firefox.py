@@ -8,7 +8,13 @@ from pathlib import Path
 
 from browser import PATIENCE_S
 
-PREFERENCES = {"marionette.port": 0, "network.dns.disabled": True, "network.proxy.type": 0}
+PREFERENCES = {
+    "marionette.port": 0,
+    "network.dns.disabled": True,
+    "network.proxy.type": 0,
+    "browser.download.folderList": 2,  # the folder of browser.download.dir
+    "browser.download.alwaysOpenPanel": False,
+}
 
 
 def wait_for(find):
@@ -24,7 +30,10 @@ class Firefox:
     def __init__(self, profile):
         folder = Path(profile)
         folder.mkdir(exist_ok=True)
-        lines = [f'user_pref("{key}", {json.dumps(value)});' for key, value in PREFERENCES.items()]
+        self.downloads = folder / "downloads"
+        self.downloads.mkdir(exist_ok=True)
+        wanted = {**PREFERENCES, "browser.download.dir": str(self.downloads)}
+        lines = [f'user_pref("{key}", {json.dumps(value)});' for key, value in wanted.items()]
         (folder / "user.js").write_text("\n".join(lines))
         port_file = folder / "MarionetteActivePort"
         port_file.unlink(missing_ok=True)
@@ -91,3 +100,8 @@ class Firefox:
 
     def type(self, selector, text):
         self.call("WebDriver:ElementSendKeys", id=self.find(selector), text=text)
+
+    def downloaded(self, name):
+        """The text of this file, when it has arrived."""
+        path = self.downloads / name
+        return wait_for(lambda: path.exists() and path.read_text("utf-8"))

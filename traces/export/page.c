@@ -10,6 +10,8 @@
 #include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
 #include "traces/model/connections.h"
+#include "traces/model/fault_history.h"
+#include "traces/model/members.h"
 #include "traces/model/node_options.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/model/typed_fields.h"
@@ -400,6 +402,51 @@ static void put_stalls(trace_out *o, const trace_stalls *stalls)
     }
 }
 
+static void put_held_links(trace_out *o, const trace_model *m, uint64_t last)
+{
+    for (const trace_fault_span *f = NULL; (f = trace_model_fault_during(m, 1, last, f));) {
+        if (f->kind != TRACE_FAULT_LINK_HELD)
+            continue;
+        for (const trace_fault *link = f->parts; link < f->parts + f->parts_n; link++) {
+            next_row(o, f->began, "held link");
+            put_number(o, link->ended ? link->ended->seq : 0);
+            put_number(o, link->node - 1U);
+            trace_out_json_u64(o, link->peer - 1U);
+        }
+    }
+}
+
+/* Whether a node takes itself for a voter.  Before its first row, it does. */
+static void put_voters(trace_out *o, const trace *t, const trace_model *m)
+{
+    sim_set outsiders = 0;
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        for (sim_id id = 1; id <= t->header.nodes_n; id++) {
+            if (e != t->events && id != e->node_id)
+                continue;
+            const bool is_voter = sim_has(trace_voters(trace_members_at(m, id, e)), id);
+            if (is_voter != sim_has(outsiders, id))
+                continue;
+            outsiders ^= sim_one(id);
+            next_row(o, e, "voter");
+            trace_out_put(o, is_voter ? "true," : "false,");
+            trace_out_json_u64(o, id - 1U);
+        }
+    }
+}
+
+/* Whether a leader is handing over, and so refuses commands. */
+static void put_transfers(trace_out *o, const trace *t)
+{
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        if (!(e->delta->changed & SIM_STATE_TRANSFERRING))
+            continue;
+        next_row(o, e, "transfers");
+        trace_out_put(o, e->delta->transferring ? "true," : "false,");
+        trace_out_json_u64(o, e->node_id - 1U);
+    }
+}
+
 static void put_traffic(trace_out *o, const trace *t)
 {
     trace_model *m = trace_model_new(t);
@@ -433,6 +480,9 @@ static void put_traffic(trace_out *o, const trace *t)
         trace_out_put(o, "true");
     }
     put_stalls(o, trace_model_stalls(m));
+    put_held_links(o, m, t->events_n);
+    put_voters(o, t, m);
+    put_transfers(o, t);
     trace_out_put(o, "]],");
     trace_model_free(m);
 }

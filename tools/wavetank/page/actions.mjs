@@ -59,12 +59,14 @@ function serverMenu(stage, position) {
     const { name, role, term, commit } = stage.servers[position];
     const up = role !== 'crashed';
     const running = up && role !== 'paused';
+    const isVoter = stage.traffic.factAt('voter', position, stage.at) ?? true;
+    const takesCommands = role === 'leader' && !stage.traffic.factAt('transfers', position, stage.at);
     const command = WRITES[/^\s*app\s+(\w+)/m.exec(stage.text)?.[1] ?? 'counter'];
     const propose = `propose ${name} "${command}"`;
     const items = offer(stage, [
-        running && role !== 'leader' && role !== 'learner' && [`timeout ${name}`, 'fire its election timer'],
+        running && role !== 'leader' && isVoter && [`timeout ${name}`, 'fire its election timer'],
         role === 'leader' && [`heartbeat ${name}`, 'contact the followers'],
-        running && !!command && (role === 'leader' ? [propose, 'send it a command'] : refusedRow(stage, propose)),
+        running && !!command && (takesCommands ? [propose, 'send it a command'] : refusedRow(stage, propose)),
         up ? [`crash ${name}`, 'stop it; only its disk survives'] : [`restart ${name}`, 'start it from its disk'],
         up && (running ? [`pause ${name}`, 'freeze it'] : [`resume ${name}`, 'let it continue']),
         stage.servers.length > 1 && [`isolate ${name}`, 'cut all its links'],
@@ -83,6 +85,15 @@ function serverMenu(stage, position) {
 /** @param {Stage} stage @param {Message} message */
 const routeOf = ({ servers }, { from, to }) => `${servers[from].name} -> ${servers[to].name}`;
 
+/** @param {Stage} stage @param {number} one @param {number} other */
+function holdRows({ servers, traffic, at }, one, other) {
+    const [a, b] = [one, other].map(i => servers[i].name);
+    const [forth, back] = [traffic.isLinkHeld(one, other, at), traffic.isLinkHeld(other, one, at)];
+    const row = (/** @type {boolean} */ held, /** @type {string} */ link) =>
+        held ? [`release ${link}`, 'let the held messages continue'] : [`hold ${link}`, 'make its messages wait'];
+    return forth === back ? [row(forth, `${a} <-> ${b}`)] : [row(forth, `${a} -> ${b}`), row(back, `${b} -> ${a}`)];
+}
+
 /** @param {Stage} stage @param {number} one @param {number} other @returns {Menu} */
 function linkMenu(stage, one, other) {
     const [a, b] = [one, other].map(i => stage.servers[i].name);
@@ -92,9 +103,7 @@ function linkMenu(stage, one, other) {
         forth === back && [`${forth ? 'heal' : 'cut'} ${a} <-> ${b}`, 'both directions'],
         [`${forth ? 'heal' : 'cut'} ${a} -> ${b}`, 'one direction'],
         [`${back ? 'heal' : 'cut'} ${b} -> ${a}`, 'one direction'],
-        stage.text.lastIndexOf(`hold ${a} <-> ${b}\n`) > stage.text.lastIndexOf(`release ${a} <-> ${b}\n`)
-            ? [`release ${a} <-> ${b}`, 'let the held messages continue']
-            : [`hold ${a} <-> ${b}`, 'make its messages wait'],
+        ...holdRows(stage, one, other),
     ]);
     const messages = stage.traffic
         .messagesAt(stage.at)

@@ -13,7 +13,7 @@ function* runs() {
     for (const file of fs.readdirSync(scenarios, { recursive: true }).sort()) {
         if (!file.endsWith('.scenario')) continue;
         const text = fs.readFileSync(path.join(scenarios, file), 'utf8');
-        const { combinations } = wavetank.run({ text, seed: '', bugs: '', eventsMax: 1, width: 0 });
+        const { combinations } = wavetank.run({ text, eventsMax: 1, width: 0 });
         if (!combinations) yield [file, text];
         for (const name of combinations ?? []) yield [file.replace(/\.scenario$/, `@${name}$&`), text, name];
     }

@@ -4,6 +4,7 @@
 // ---- the editor: a text area over the same text in colours --------------------------------------
 
 const TOKEN = /"""|"(?:[^"\\]|\\.)*"?|(?<=^\s*(?:deliver|drop|duplicate|delay|corrupt|hold|release)\s.*)#(?=\d+(?:\s|$))|#.*|[A-Za-z_][\w.]*|\d[\w.%@]*|\s+|./gu;
+const GUTTER = 44; // pixels for the line numbers, as in page.css
 let coloured = []; // the lines that are shown
 let typed = 0; // when the key was pressed that waits for its picture
 
@@ -15,6 +16,7 @@ function colour() {
     const givenBehind = protectsGiven ? gap.behind.split('\n').length : 0;
     lines.forEach((text, i) => {
         const row = make('div', 'row');
+        row.dataset.number = numberOf(i + 1) || '+';
         const wrong = (marks.get(i + 1) ?? []).filter(m => m.width);
         let first = true;
         let column = 1;
@@ -41,6 +43,29 @@ function colour() {
     });
     $('colours').replaceChildren(rows);
     light(lineAtHand);
+    showRemarks();
+}
+// A stored run keeps the line numbers of its report, although its settings have been added.
+const isStoredText = () => shown === subject && $('text').value === subject.text;
+const numberOf = line => (subject.whole && isStoredText() ? subject.whole.numbers[line - 1] : line);
+const lineOf = (run, number) => (run.whole && number ? run.whole.numbers.indexOf(number) + 1 : number);
+
+// A mark has only the rest of its line, so these stand below the text in full, the mistakes first.
+function showRemarks() {
+    const all = [...marks].flatMap(([line, ofLine]) => ofLine.map(m => ({ ...m, line })));
+    const buttons = ['bad', 'goal', 'warn'].flatMap(css => all.filter(m => m.css === css)).map(({ line, css, text, hint }) => {
+        const button = make('button', css, line ? `line ${numberOf(line)}: ${text}` : text);
+        if (hint) button.append(make('span', '', hint));
+        button.onclick = () => {
+            putCaret(line || 1);
+            $('text').focus({ preventScroll: true });
+            revealLine(line);
+        };
+        return button;
+    });
+    $('remarks').replaceChildren(...buttons);
+    $('remarks').hidden = !buttons.length;
+    if (document.activeElement === $('text')) revealLine(lineAtHand); // it may have less room now
 }
 function kindOf(token, first) {
     if (token[0] === '#' && token !== '#') return 'comment';
@@ -69,9 +94,16 @@ function revealLine(line) {
     if (isAbove || row?.offsetTop + row?.offsetHeight > edit.scrollTop + edit.clientHeight)
         edit.scrollTop = row.offsetTop - edit.clientHeight * 0.4;
 }
+// After a long line, a browser scrolls back only as far as the caret.
+function showLineStart() {
+    const letter = parseFloat(getComputedStyle($('edit')).getPropertyValue('--letter'));
+    const { selectionStart, selectionEnd } = $('text');
+    if (selectionStart === selectionEnd && GUTTER + (caret().column + 2) * letter < $('edit').clientWidth) $('edit').scrollLeft = 0;
+}
 function followCaret() {
     if (withheld && caret().line !== typingLine) stopTyping();
     light(caret().line);
+    showLineStart();
     help();
     if (!shown) return;
     paintAll();
@@ -129,7 +161,7 @@ function showGoal(solved) {
     $('next').onclick = () => choose(next, true);
 }
 // "hidden bug 17" plants one without saying which.
-const hiddenBug = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m => knownBugs[m[1] - 1]?.[0] ?? '');
+const hiddenBugsOf = text => [...text.matchAll(/^\s*# hidden bug (\d+)/gm)].map(m => knownBugs[m[1] - 1]?.[0] ?? '').join(' ');
 
 // ---- help ---------------------------------------------------------------------------------------
 
@@ -248,6 +280,7 @@ function edited(rerun = runSoon) {
         marks = new Map([...marks].filter(([line]) => line <= (same < 0 ? lines.length : same)));
     light(caret().line);
     colour();
+    showLineStart();
     rerun();
     keepSoon();
 }

@@ -1,11 +1,10 @@
-// links.mjs - a run as a link: `#s=TEXT&seed=4&bugs=…&options=…&with=…&outage=0&at=69`.
+// links.mjs - a run as a link: `#s=TEXT&seed=&with=…&outage=0&at=69`.
 //
-// `s` is the packed scenario. The settings of its run follow, and then the selections and the event.
-// `stored` names a run that a page holds.
-import { bugLine } from './actions.mjs';
+// `s` is the packed scenario, which has its settings as lines. The selections and the event follow.
+// `stored` names a run that a page holds. Links and drafts of 0.15.0 have `seed=4&bugs=…&options=…`.
 
 /**
- * @typedef {object} Subject A scenario, with the settings of a stored run, a link or a draft.
+ * @typedef {object} Subject The scenario of a stored run, a link or a draft.
  * @property {string} text
  * @property {string | null} [seed]
  * @property {string[] | null} [bugs]
@@ -51,41 +50,27 @@ export function fingerprintOf({ text, engine, seed, bugs, overrides, result, eve
     return hash.toString(36);
 }
 
-/** @param {string} text */
-const seedLines = text => `${text.match(/^[ \t]*(with\s+)?seed\s.*/gm)}`;
-
 /** @param {Subject} subject */
 export const isOfLibrary = subject => !/^(native|$)/.test(subject.engine ?? '');
 
-/** What a run of this text takes over from the subject. A line that the user changes wins.
+/** No line means --keep-going, so it ends with the first edit.
  * @param {Subject} subject @param {string} text @param {string} combination */
 export function settingsOf(subject, text, combination) {
-    const keepsSeed = seedLines(text) === seedLines(subject.text) && !/\bseed=/.test(combination);
-    const isWritten = (/** @type {string} */ bug) => bugLine(bug).test(subject.text) || combination.split(/\W/).includes(bug);
     const eventsMax = subject.eventsMax ?? 2 * (subject.events?.at_us.length ?? 0); // a longer one may be changed, too
-    return {
-        seed: (keepsSeed && subject.seed) || '',
-        bugs: (subject.bugs ?? []).filter(bug => !isWritten(bug)).join(' '),
-        overrides: subject.overrides?.join(' ') ?? '',
-        keepGoing: !!subject.keep_going,
-        eventsMax: Math.max(EVENTS_MAX, eventsMax),
-        combination,
-    };
+    return { keepGoing: !!subject.keep_going && text === subject.text, eventsMax: Math.max(EVENTS_MAX, eventsMax), combination };
 }
 
-/** It always has `seed`, unlike a link that says nothing about settings.
+/** It always has `seed`, unlike a link of 0.14.0, which may mean a stored run with any settings.
  * @param {Subject} subject @param {string} text @param {string} combination */
 export function queryOf(subject, text, combination) {
-    const { seed, bugs, overrides, keepGoing, eventsMax } = settingsOf(subject, text, combination);
+    const { keepGoing, eventsMax } = settingsOf(subject, text, combination);
     const others = {
-        bugs,
-        options: overrides,
         keep_going: keepGoing,
         events_max: eventsMax > EVENTS_MAX && eventsMax,
         engine: isOfLibrary(subject) && subject.engine,
         with: combination,
     };
-    const query = new URLSearchParams({ seed });
+    const query = new URLSearchParams({ seed: '' });
     for (const [name, value] of Object.entries(others)) if (value) query.set(name, `${value}`);
     return `${query}`;
 }
@@ -93,9 +78,6 @@ export function queryOf(subject, text, combination) {
 /** @param {string} text @param {URLSearchParams} query @returns {Subject} */
 export const subjectOf = (text, query) => ({
     text,
-    seed: query.get('seed'),
-    bugs: query.get('bugs')?.match(/\w+/g),
-    overrides: query.get('options')?.split(' '),
     keep_going: query.has('keep_going'),
     eventsMax: Number(query.get('events_max')) || 0,
     engine: query.get('engine'),

@@ -6,7 +6,7 @@ const SEEDS = 1000;
 /**
  * The worker is a new one, so the page goes on answering. Closing the dialog ends it.
  * @param {HTMLDialogElement} dialog @param {Worker} worker
- * @param {{text: string, bugs: string, overrides?: string}} job @param {string} style
+ * @param {{text: string, hiddenBugs: string}} job @param {string} style
  * @param {string} remark stands before the number of seeds
  */
 export function showMeasures(dialog, worker, job, style, remark) {

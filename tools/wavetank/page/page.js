@@ -110,12 +110,15 @@ function runSoon() {
     waiting = null;
     pausing = setTimeout(run, PAUSE_MS);
 }
-const bugsOf = text => [settingsOf(subject, text, combination).bugs, ...hiddenBug(text)].join(' ');
 const coreRemark = () => (isOfLibrary(subject) ? `on the built-in Raft, not ${subject.engine}: ` : '');
-function measure() {
-    const [own, text] = [newWorker(), $('text').value];
+function ownWorker() {
+    const own = newWorker();
     own.postMessage({ module });
-    showMeasures($('measures'), own, { text, bugs: bugsOf(text), overrides: subject.overrides?.join(' ') }, pictureStyle, coreRemark());
+    return own;
+}
+function measure() {
+    const text = $('text').value;
+    showMeasures($('measures'), ownWorker(), { text, hiddenBugs: hiddenBugsOf(text) }, pictureStyle, coreRemark());
 }
 function run() {
     if (!module) return;
@@ -123,8 +126,7 @@ function run() {
     clearTimeout(pausing);
     wantsReruns = false;
     const text = $('text').value;
-    const bugs = { bugs: bugsOf(text), hidesBugs: hiddenBug(text).length > 0 };
-    waiting = { id: ++id, text, ...settingsOf(subject, text, combination), ...bugs, msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
+    waiting = { id: ++id, text, ...settingsOf(subject, text, combination), hiddenBugs: hiddenBugsOf(text), msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
     runNext();
 }
 // A stored run comes with pictures, which stay if they fit or if the run is too long to draw again.
@@ -244,7 +246,7 @@ function open(chosen, linked = new URLSearchParams(), own = null) {
     colour();
     $('tab_scenario').hidden = !hasText;
     chooseTab(hasText ? 'scenario' : 'events');
-    $('main').scrollTop = $('edit').scrollTop = 0;
+    $('main').scrollTop = $('edit').scrollTop = $('edit').scrollLeft = 0;
     if (subject.events && !draft) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
     else if (hasText) run();
     drawForWidth();
@@ -262,19 +264,16 @@ function say(result, why, css) {
 const hintHere = hint => hint.replace(/'wavetank help \w+' lists/, 'the help below lists');
 function markEffects(run, effects) {
     for (const line of heldLines(run)) if (!marks.has(line)) mark(line, { css: 'good', text: '✓' });
-    for (const [line, kind, text] of effects ?? []) mark(line, { css: 'effect ' + kind, text });
+    for (const [line, kind, text] of effects ?? []) mark(lineOf(run, line), { css: 'effect ' + kind, text });
+    run.whole?.numbers.forEach((number, i) => number || mark(i + 1, { css: 'effect', text: 'a setting of this run' }));
 }
-let shownDownload; // the shown text with the settings of its run
-function withSettings(text) {
-    if (subject.download && text === asEdited(subject.text)) return subject.download;
-    return (text === shownText && shownDownload) || text;
-}
+const textToDownload = text => (text === subject.text && subject.download) || text;
 function show(answer) {
     const { mistakes, run, unmet, beginning } = answer;
     const errors = mistakes.filter(m => !m.warning);
     withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
     if (withheld) return say('', 'typing…', '');
-    if (run) [shownText, shownJob, shownDownload] = [answer.text, ranJob, answer.download];
+    if (run) [shownText, shownJob] = [answer.text, ranJob];
     if (run) $('command').hidden = run === subject && !(module && subject.trace);
     $('reply').hidden = true;
     showReason(run);
@@ -284,16 +283,11 @@ function show(answer) {
     $('changes').hidden = true;
     wantsReruns = run?.result === 'failed' && !gap && (run !== subject || !!subject.trace);
     marks = new Map();
-    for (const m of mistakes)
-        mark(m.line, {
-            ...m,
-            css: m.warning ? 'warn' : 'bad',
-            text: m.text + (m.hint ? ' — ' + hintHere(m.hint) : ''),
-        });
+    for (const m of mistakes) mark(m.line, { ...m, css: m.warning ? 'warn' : 'bad', hint: hintHere(m.hint) });
     $('pictures').classList.toggle('old', !run);
     if (run) {
         const [, line, why] = /^line (\d+): ([^]*)/.exec(run.why) ?? [];
-        if (line) marks.set(+line, [{ css: 'bad', text: why }]);
+        if (line) marks.set(lineOf(run, +line), [{ css: 'bad', text: why }]);
         if (unmet) marks.set(unmet.line, [{ css: 'goal', text: 'goal: ' + unmet.why }]);
     }
     if (run ?? beginning) markEffects(run ?? beginning, (beginning ?? answer).effects);
@@ -310,6 +304,7 @@ function show(answer) {
     showGoal(run?.result === 'passed' && !unmet);
     showCombinations(answer);
     if (run && run !== subject) $('why').prepend(coreRemark());
+    if (run?.keep_going) $('why').prepend('with --keep-going: ');
     $('report').textContent = answer.report ?? '';
     $('reported').hidden = !answer.report;
     if (answer.report && run?.result === 'passed') $('reported').open = true; // the output of `show`
@@ -413,7 +408,7 @@ function sayResult(run, isLate) {
     const acts = run.traffic.filter(row => row[1] === 'command').map(row => row[0]);
     const line = events.line[acts.findLast(seq => seq < violation) - 1];
     const goesOn = line && acts.some(seq => seq > violation);
-    const unchecked = goesOn ? `; invariants were not checked after the violation in line ${line}` : '';
+    const unchecked = goesOn ? `; invariants were not checked after the violation in line ${run.whole?.numbers[line - 1] ?? line}` : '';
     if (result === 'passed' && violation && !gap) say('violation reproduced', counted + unchecked, 'warn');
     else if (result === 'passed') say(gap ? 'solved' : 'passed', counted, 'good');
     else if (result === 'cut short' && isLate) say('stopped', `it takes too long for the page; its first ${all} are shown`, 'bad');
@@ -477,7 +472,7 @@ function stage() {
     const before = line => (traffic.commands.find(seq => lines[seq - 1] === line) ?? lines.length + 1) - 1;
     const end = (gap ? text.slice(0, -gap.behind.length) : text).trimEnd().split('\n').length + 1;
     const stopsAtViolation = traffic.violation && (!gap || shown.result === 'violation');
-    const stop = stopsAtViolation ? lines[failureBehind(0) - 1] : +/^line (\d+)/.exec(shown.why)?.[1];
+    const stop = stopsAtViolation ? lines[failureBehind(0) - 1] : lineOf(shown, +/^line (\d+)/.exec(shown.why)?.[1]);
     const line = stop < end && isEditable(stop) ? stop : end;
     const at = before(line === end ? lines.find(later => later >= end) : line);
     const write = (added, where) => {
@@ -569,7 +564,7 @@ function offerExports() {
         },
         copying('PlantUML', drawn.plantuml[section], 'puml'),
         copying('Mermaid', drawn.mermaid[section], 'mmd'),
-        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, withSettings(text)) },
+        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, textToDownload(text)) },
     ];
     showMenu($('export'), { title: 'Export', items: items.filter(Boolean) });
 }
@@ -713,7 +708,7 @@ function listen() {
         showList();
     });
     $('view_diagram').onclick = e => {
-        const line = +e.target.closest('g[data-line]')?.dataset.line;
+        const line = shown && lineOf(shown, +e.target.closest('g[data-line]')?.dataset.line);
         const g = e.target.closest('g[data-seq]');
         if (g) go(+g.dataset.seq, true);
         if (g) selector.offerRequest(+(g.dataset.from ?? g.dataset.seq));
@@ -730,8 +725,8 @@ function listen() {
 
 // ---- the address: a scenario of the menu, a draft, or a link ------------------------------------
 
-const BROKEN_LINK = '# A part of this link is missing. Ask for it again, or choose a scenario above.\n';
-const OTHER_FILE = 'this link is for a run that another HTML file holds; ask its sender for that file';
+const BROKEN_LINK = 'this link is incomplete; ask for it again, or choose a scenario from the menu';
+const OTHER_FILE = 'this link is incomplete, or for a run that another HTML file holds; ask its sender for that file';
 
 // The address bar follows the text, so a reload keeps it even without storage.
 let keeping;
@@ -739,6 +734,7 @@ function keepSoon() {
     clearTimeout(keeping);
     keeping = setTimeout(keep, 250);
 }
+// `keptAt` is when the text in the address was written, or 0 if its draft has been saved since.
 // A stored run is only named if its scenario would give another run or none.
 async function keep(isShared = false) {
     clearTimeout(keeping);
@@ -747,11 +743,12 @@ async function keep(isShared = false) {
     const isStored = isShown && shown === subject;
     const parts = [
         queryOf(subject, text, combination),
-        isStored && `stored=${fingerprintOf(subject)}`,
+        isStored && `stored=${subject.fingerprint}`,
         ...(isShown ? [...selector.names(), `at=${at}`] : []),
     ];
     if (!isStored || (text && !coreRemark())) parts.unshift(await linkOf(text));
-    if (written === session) history.replaceState(history.state, '', '#' + parts.filter(Boolean).join('&'));
+    const keptAt = text === $('text').value ? (draft?.savedAt ?? 0) : 0;
+    if (written === session) history.replaceState({ ...history.state, keptAt }, '', '#' + parts.filter(Boolean).join('&'));
 }
 async function share() {
     await keep(true);
@@ -764,21 +761,55 @@ async function share() {
     }
     setTimeout(() => ($('share').textContent = 'Copy link'), 2500);
 }
-async function openAddress() {
+// Links and drafts of 0.15.0 have settings beside their text. Gives null if those are damaged.
+async function withSettings(text, query) {
+    const [seed, bugs, options] = ['seed', 'bugs', 'options'].map(name => query.get(name) ?? '');
+    if (!module || !(seed || bugs || options)) return text;
+    const own = ownWorker();
+    own.postMessage({ settings: { text, seed, bugs, options } });
+    const { whole } = await new Promise(resolve => (own.onmessage = ({ data }) => data.words || resolve(data)));
+    own.terminate();
+    return whole ?? null;
+}
+// Null if the link is incomplete.
+const textOfAddress = linked => textOfLink(linked.get('s') ?? '').then(text => withSettings(asEdited(text), linked), () => null);
+
+// The storage may have refused the last changes, or another tab may have made its own.
+async function newerOfDraftAndAddress(own, linked) {
+    const { keptAt = Date.now() } = history.state;
+    const text = keptAt && linked.has('s') && (await textOfAddress(linked));
+    if (!text || text === own.text) return own;
+    const settings = queryOf(subjectOf(text, linked), text, linked.get('with') ?? '') + (isOfStudent(own) ? '&exercise' : '');
+    const other = drafts.list().find(d => d.text === text) ?? drafts.save(null, { text, settings, savedAt: keptAt });
+    const newer = keptAt >= own.savedAt ? other : own;
+    history.replaceState({ ...history.state, key: newer.key, keptAt: newer === own ? 0 : keptAt }, '');
+    notify('The address had another text than the saved draft. The menu has both.');
+    return newer;
+}
+function refuseLink(why) {
+    open({ text: '' });
+    say('cannot open', why, 'bad');
+}
+// Without an event, the page is being loaded.
+async function openAddress(event) {
     const linked = new URLSearchParams(location.hash.slice(1));
     const { place, key } = history.state ?? {};
     const own = module && key && drafts.get(key);
-    if (own) return openDraft(own, linked);
+    if (own) return openDraft(event ? own : await newerOfDraftAndAddress(own, linked), linked);
     const stored = documents.filter(d => d.events);
-    const named = linked.has('stored') ? stored.find(d => fingerprintOf(d) === linked.get('stored')) : documents[linked.get('run')];
+    const named = linked.has('stored') ? stored.find(d => d.fingerprint === linked.get('stored')) : documents[linked.get('run')];
     if (named) return open(named, linked);
-    if (!linked.has('s') && !linked.has('stored')) return openDocument(documents[place] ?? documents[0]);
-    const text = linked.has('s') && (await textOfLink(linked.get('s')).catch(() => BROKEN_LINK));
-    const same = !linked.has('seed') && stored.find(d => asEdited(d.text) === text);
+    if (!linked.has('s') && linked.has('stored')) return refuseLink(OTHER_FILE);
+    if (!linked.has('s')) return /^#se/.test(location.hash) ? refuseLink(BROKEN_LINK) : openDocument(documents[place] ?? documents[0]);
+    const text = await textOfAddress(linked);
+    if (text === null) return refuseLink(BROKEN_LINK);
+    const same = !linked.has('seed') && stored.find(d => d.original === text);
     if (same) return open(same, linked);
-    if (module && text !== false) return open(subjectOf(text, linked), linked);
-    open({ text: '' });
-    say('cannot open', text === false ? OTHER_FILE : 'this page is read-only; open the link in a playground', 'bad');
+    if (!module) return refuseLink('this page is read-only; open the link in a playground');
+    const isUnanswered = EMPTY_GAP.test(text) || documents.some(d => d.text === text);
+    const answer = isUnanswered && answerTo({ text }, drafts.list().filter(isOfStudent));
+    if (answer) openDraft(answer);
+    else open(subjectOf(text, linked), linked);
 }
 
 // ---- drafts -------------------------------------------------------------------------------------
@@ -788,9 +819,11 @@ let draft = null; // the open one, as this tab has last read or written it
 let hasWritten = false; // to that draft, in this tab
 
 const asEdited = text => text.replace(/\r\n?/g, '\n'); // as a text area has it
+const EMPTY_GAP = /^ *# your lines.*\n(?: *(?:#.*)?\n)* *# end of your lines/m;
+const isOfStudent = own => new URLSearchParams(own.settings).has('exercise');
 // The newest draft of an exercise.
 function answerTo(exercise, all = drafts.list()) {
-    const [, before, behind] = (module && exercise.text.includes('# your lines') && GAP.exec(asEdited(exercise.text))) || [];
+    const [, before, behind] = (module && exercise.text.includes('# your lines') && GAP.exec(exercise.text)) || [];
     return before ? all.find(({ text }) => text.startsWith(before) && text.endsWith(behind)) : undefined;
 }
 function openDocument(chosen) {
@@ -801,15 +834,25 @@ function openDraft(own, linked) {
     const query = new URLSearchParams([...new URLSearchParams(own.settings), ...(linked ?? [])]);
     open(exercise ?? subjectOf(own.text, query), query, own);
 }
+async function writeSettingsIntoDrafts() {
+    for (const own of drafts.list()) {
+        const query = new URLSearchParams(own.settings);
+        const text = await withSettings(own.text, query);
+        const settings = own.settings?.replace(/^seed=\d*/, 'seed=').replace(/&(bugs|options)=[^&]*/g, '');
+        if (text !== null && settings !== own.settings) drafts.save(own, { ...own, text, settings });
+    }
+}
 // At once, for the page may be closed after any key.
 function saveDraft(savedAt = Date.now()) {
     const text = $('text').value;
-    const isOriginal = documents.includes(subject) && text === asEdited(subject.text);
+    const isOriginal = documents.includes(subject) && text === subject.text;
     if (isOriginal && draft) drafts.remove(draft);
     const settings = queryOf(subject, text, combination) + (protectsGiven ? '&exercise' : '');
     draft = isOriginal ? null : drafts.save(draft, { text, settings, savedAt });
     hasWritten = true;
-    if (draft?.key !== history.state?.key) history.replaceState({ ...history.state, key: draft?.key }, '');
+    if (draft?.key !== history.state?.key || history.state?.keptAt !== 0)
+        history.replaceState({ ...history.state, key: draft?.key, keptAt: 0 }, '');
+    if (drafts.unsaved.has(draft?.key)) keep(); // only the address has it
     nameShown();
 }
 // What was written here stays a draft of its own if another tab changes it.
@@ -867,6 +910,13 @@ function nameShown() {
     $('delete').hidden = !draft;
     $('unsaved').hidden = !drafts.unsaved.size;
 }
+// From here on, a stored run's text has its settings, and its events refer to the lines of that text.
+function prepareDocument(d) {
+    if (d.events) d.fingerprint = fingerprintOf(d);
+    d.original = asEdited(d.text);
+    d.text = asEdited((d.whole ?? d).text);
+    if (d.whole) d.events.line = d.events.line.map(number => lineOf(d, number));
+}
 function fillDocuments() {
     const groups = new Map();
     documents.forEach(({ path, title }, i) => {
@@ -909,10 +959,12 @@ function theme(styles, name) {
         theme(data.styles, name);
     };
     documents = data.documents;
+    documents.forEach(prepareDocument);
     if (compiled) {
         if (data.catalogue) documents.unshift({ path: '', title: 'A first look', text: WELCOME });
         module = await compiled;
         startWorker();
+        await writeSettingsIntoDrafts();
     }
     fillDocuments();
     listen();

@@ -23,6 +23,10 @@ export class Traffic {
         this.cuts = [];
         /** @type {{seq: number, first: number, from: number, to: number, end: number, ofCall: boolean}[]} */
         this.stalls = [];
+        /** @type {{seq: number, from: number, to: number, end: number}[]} */
+        this.heldLinks = [];
+        /** @type {{seq: number, kind: string, server: number, holds: boolean}[]} */
+        this.facts = [];
         this.isTcp = false;
         /** @type {number[]} */
         this.commands = [];
@@ -43,6 +47,8 @@ export class Traffic {
                 const [end, ofCall] = rest;
                 this.stalls.push({ seq, first: value, from, to, end: end || Infinity, ofCall });
             } else if (kind === 'links') this.cuts.push({ seq, links: value });
+            else if (kind === 'held link') this.heldLinks.push({ seq, from, to, end: value || Infinity });
+            else if (kind === 'voter' || kind === 'transfers') this.facts.push({ seq, kind, server: from, holds: value });
             else if (kind === 'tcp') this.isTcp = true;
             else if (kind === 'command') this.commands.push(seq);
             else if (kind === 'section') this.sections.push({ seq, number: value });
@@ -61,6 +67,16 @@ export class Traffic {
     cutsAt(at) {
         const links = this.cuts.filter(cut => cut.seq <= at).at(-1)?.links;
         return (from, to) => links?.[from][to] === '1';
+    }
+
+    /** @param {number} from @param {number} to @param {number} at */
+    isLinkHeld(from, to, at) {
+        return this.heldLinks.some(held => held.from === from && held.to === to && held.seq <= at && at < held.end);
+    }
+
+    /** Undefined before its first row. @param {'voter' | 'transfers'} kind @param {number} server @param {number} at */
+    factAt(kind, server, at) {
+        return this.facts.filter(row => row.kind === kind && row.server === server && row.seq <= Math.max(at, 1)).at(-1)?.holds;
     }
 
     /** @param {number} at @returns {(message: Message) => boolean} whether TCP keeps a message back */

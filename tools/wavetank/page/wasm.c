@@ -1,19 +1,19 @@
 /* wasm.c - Wavetank for a web page: what page.js calls, compiled to WebAssembly.
  *
  *     char *text = page_room(bytes);          // the page writes the scenario there
- *     page_run(text, bytes, "", "", "", "", false, false, 20000, 0); // at most 20,000 events
+ *     page_run(text, bytes, "", "", false, 20000, 0); // at most 20,000 events
  *     page_answer(), page_answer_bytes()      // JSON
  *     page_free(text);
  *
  * An answer stays until the next call.  A broken assertion, or no memory, is a trap: the
  * instance is done for, and the page starts another.  There is no system below this: nothing
  * here reads a file, and only the page has a clock. */
-#include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/corrections.h"
+#include "scenarios/lang/idle_lines.h"
+#include "scenarios/lang/settings_lines.h"
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "sim/going_on.h"
-#include "tools/wavetank/page/download_text.h"
 #include "tools/wavetank/page/wasm_debugger.h"
 #include "tools/wavetank/page/wasm_measures.h"
 #include "traces/export/page_parts.h"
@@ -264,28 +264,21 @@ static bool run_combinations(trace_out *o, const scenario *all, const char *chos
 }
 
 /* The mistakes of a scenario, or what came of it and all that the page shows of its run.
- * seed: a number, or ""
- * for the scenario's own; bugs: what is planted besides its own; hides_bugs: no answer names
- * them; width: of the pictures. */
-EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bugs,
-       const char *combination, char *overrides, bool keep_going, bool hides_bugs,
-       uint32_t events_max, uint32_t width)
+ * hidden_bugs: what is planted besides its own, and no answer names; width: of the pictures. */
+EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const char *combination,
+       bool keep_going, uint32_t events_max, uint32_t width)
 {
     run r;
     scenario_diagnostics mistakes = {0};
     limit l = {.events_max = events_max};
     const sim_observer counter = {count, &l};
-    const uint64_t number = strtoull(seed, NULL, 10);
-    const char *names[BUGS_MAX], *overridden[BUGS_MAX];
-    const uint32_t names_n = split(bugs, names);
+    const char *names[BUGS_MAX];
+    const uint32_t names_n = split(hidden_bugs, names);
     const run_options options = {
-        .over = {.seed = *seed ? &number : NULL,
-                 .observers = &counter,
+        .over = {.observers = &counter,
                  .observers_n = 1,
                  .bugs = names,
                  .bugs_n = names_n,
-                 .options = overridden,
-                 .options_n = split(overrides, overridden),
                  .keep_going = keep_going,
                  .other_runs = &(const scenario_other_runs){0}},
         .record = TRACE_TYPED,
@@ -303,9 +296,8 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     put_mistakes(o, &mistakes, ran && !scenario_combinations_n(s) ? &r.outcome : NULL);
     put_corrected(o, &mistakes, text, len);
     if (ran) {
-        const uint32_t hidden_bugs_n = hides_bugs ? r.trace->header.bugs_n : 0;
+        const uint32_t hidden_bugs_n = names_n ? r.trace->header.bugs_n : 0;
         r.trace->header.bugs_n -= hidden_bugs_n;
-        download_text_put(o, r.trace, s);
         put_report(o, &r);
         line_effects effects;
         line_effects_of_run(&r, &effects);
@@ -322,6 +314,32 @@ EXPORT(void, page_run, const char *text, size_t len, const char *seed, char *bug
     trace_out_flush(o);
     trace_out_free(o);
     scenario_diagnostics_free(&mistakes);
+}
+
+/* The text with the settings that a link of 0.15.0 has beside it.  seed: a number, or "".
+ * False: there is no such option or value. */
+EXPORT(bool, page_with_settings, const char *text, size_t len, const char *seed, char *bugs,
+       char *options)
+{
+    scenario_diagnostics mistakes = {0};
+    scenario *s = scenario_parse(path, text, len, NULL, NULL, &mistakes);
+    const uint64_t number = strtoull(seed, NULL, 10);
+    const bool has_other_seed = *seed && number != scenario_config(s)->seed;
+    const char *bug_names[BUGS_MAX], *option_texts[BUGS_MAX];
+    const scenario_settings settings = {.over = {.seed = has_other_seed ? &number : NULL,
+                                                 .bugs = bug_names,
+                                                 .bugs_n = split(bugs, bug_names),
+                                                 .options = option_texts,
+                                                 .options_n = split(options, option_texts)},
+                                        .parsed = s};
+    sim_options tried = scenario_config(s)->options;
+    const bool is_valid = scenario_override_options(&settings.over, &tried, &(sim_error){0});
+    start_answer();
+    if (is_valid)
+        scenario_write_with_settings(text, &settings, &answer);
+    scenario_free(s);
+    scenario_diagnostics_free(&mistakes);
+    return is_valid;
 }
 
 /* The last run's report with what reruns have shown: {"report": its text, "changes": those that
@@ -417,14 +435,12 @@ EXPORT(bool, page_trace, const char *name, const char *combination, const char *
 
 /* ---- measures --------------------------------------------------------------------------- */
 
-EXPORT(bool, page_measure, const char *text, size_t len, char *bugs, char *overrides)
+EXPORT(bool, page_measure, const char *text, size_t len, char *hidden_bugs)
 {
-    const char *names[BUGS_MAX], *overridden[BUGS_MAX];
-    return wasm_measure_seed(path, text, len,
-                             (scenario_overrides){.bugs = names,
-                                                  .bugs_n = split(bugs, names),
-                                                  .options = overridden,
-                                                  .options_n = split(overrides, overridden)});
+    const char *names[BUGS_MAX];
+    return wasm_measure_seed(
+        path, text, len,
+        (scenario_overrides){.bugs = names, .bugs_n = split(hidden_bugs, names)});
 }
 
 EXPORT(void, page_measured, bool as_plot)

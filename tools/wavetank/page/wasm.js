@@ -53,13 +53,17 @@ async function openWavetank(module) {
     const answer = () =>
         decoder.decode(new Uint8Array(memory.buffer, c.page_answer(), c.page_answer_bytes()));
     return {
-        run({ text, seed, bugs, combination = '', overrides = '', keepGoing = false, hidesBugs = false, eventsMax, msMax = Infinity, width }) {
+        run({ text, hiddenBugs = '', combination = '', keepGoing = false, eventsMax, msMax = Infinity, width }) {
             [deadline, isLate] = [performance.now() + msMax, false];
-            withTexts([text, seed, bugs, combination, overrides], (at, len, ...rest) =>
-                c.page_run(at, len, ...rest.filter((_, i) => i % 2 === 0), keepGoing, hidesBugs, eventsMax, width),
+            withTexts([text, hiddenBugs, combination], (at, len, bugs, _, chosen) =>
+                c.page_run(at, len, bugs, chosen, keepGoing, eventsMax, width),
             );
             return { ...JSON.parse(answer()), isLate };
         },
+        withSettings: ({ text, seed, bugs, options }) =>
+            withTexts([text, seed, bugs, options], (at, len, ...rest) => c.page_with_settings(at, len, ...rest.filter((_, i) => i % 2 === 0)))
+                ? answer()
+                : null,
         select(what, width) {
             withTexts([what], at => c.page_select(at, width));
             return JSON.parse(answer());
@@ -80,8 +84,7 @@ async function openWavetank(module) {
             withTexts([line], at => c.page_command(at, seq));
             return JSON.parse(answer());
         },
-        measureSeed: ({ text, bugs, overrides = '' }) =>
-            withTexts([text, bugs, overrides], (at, len, planted, _, options) => c.page_measure(at, len, planted, options)),
+        measureSeed: ({ text, hiddenBugs }) => withTexts([text, hiddenBugs], (at, len, bugs) => c.page_measure(at, len, bugs)),
         measured(asPlot) {
             c.page_measured(asPlot);
             return answer();

@@ -78,6 +78,7 @@ onmessage = async ({ data }) => {
     } else {
         try {
             if (data.seeds) measure(wavetank, data);
+            else if (data.settings) postMessage({ whole: wavetank.withSettings(data.settings) });
             else if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
             else if (data.select) postMessage({ id: data.id, selected: findSelection(wavetank, data) });
             else if (data.reruns) postMessage({ id: data.id, reruns: findReruns(wavetank, data) });
