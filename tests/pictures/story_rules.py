@@ -22,6 +22,7 @@ from summary_rules import audit, printed_rows
 LATE_US = 20_000
 LIFECYCLE = ("crash", "restart", "pause", "resume")
 LOSSES = {"cut": "cut", "node is down": "crashed"}
+NAMED = r'(?:(?<=write )|(?<=writes )|(?<=read )|(?<=change ))"([^"]*)" as (\w+)'
 MORE = r" \(\d+ more follows?\)$"
 
 
@@ -57,11 +58,13 @@ class Messages:
         return found
 
     def message_of(self, text):
-        """A repair's row, such as "AppendEntries n1 → n3 is released", is no single message."""
-        found = self.form.fullmatch(text)
-        return found if found and not re.match(" is released", found[4]) else None
+        return self.form.fullmatch(text)
 
     def read(self, seq, text):
+        for command, name in re.findall(NAMED, text):
+            named = [e for e in self.events if e["kind"] == "request" and e.get("name") == name]
+            start = command.split("…")[0]
+            self.require("a request's name", any(start in e["command"] for e in named), text)
         found = self.message_of(text)
         if not found:
             return
@@ -120,6 +123,7 @@ class Messages:
         """The row in the words that a summary has for it."""
         if found := self.message_of(text):
             self.sender, text = found[2], re.sub(MORE, "", found[4].partition(" · ")[2])
+        text = re.sub(NAMED, r'"\1"', text)
         text = re.sub(r'(n\d writes .*"(?: \(a retry\))?): ', r"\1 to no other node: ", text)
         text = re.sub(rf"^(\S+) appends ({RANGE})$", rf"\1 catches up: \2 from {self.sender}", text)
         return text.replace("a snapshot up", f"a snapshot from {self.sender} up") if found else text

@@ -1,5 +1,6 @@
 """One file shows the story of a run whose messages need more than a page."""
 
+import html
 import re
 from pathlib import Path
 
@@ -136,11 +137,11 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             'hold disk n2\npropose n1 "add 50"\nsettle\nrelease disk n2\nsettle\n',
-            "AppendEntriesReply n2 → n1 ok match 2 (it has waited for the disk)",
+            "AppendEntriesReply n2 → n1 ok match 2 (waited for the disk)",
         ),
         (
             'disk n2 slow 40ms\npropose n1 "add 50"\nadvance 45ms\n',
-            "AppendEntriesReply n2 → n1 ok match 2 (it has waited for the disk)",
+            "AppendEntriesReply n2 → n1 ok match 2 (waited 41ms for the disk)",
         ),
         (
             f"{LAGS}hold n1 -> n3 InstallSnapshot\nheartbeat n1\nsettle\nelect n2\n"
@@ -150,6 +151,10 @@ def test_a_folder_and_a_summary_have_no_story(t):
         (
             f"{LAGS}heartbeat n1\nsettle until InstallSnapshot\nisolate n3\nheal\n",
             "InstallSnapshot n1 → n3 ~ · lost: cut",
+        ),
+        (
+            'isolate n1\nelect n2\npropose n2 "add 50"\nsettle\nheal\nread n2 "get" as r\nsettle\n',
+            'read "get" as r at n2: no answer yet\nAppendEntries n2 → n1 ~ as r at n2: returns 50',
         ),
         ("heartbeat n1\ndrop n1 -> n2\n", "dropped: AppendEntries n1 → n2 (no entries)"),
         ("transfer n1 -> n2\nsettle\n", "TimeoutNow n1 → n2 T1 · n2 campaigns"),
@@ -198,8 +203,7 @@ def test_a_demand_for_every_message_is_never_lowered(t, option):
 
 
 def test_a_slide_has_no_event_numbers_and_no_familiar_signs(t):
-    render(t, FROZEN, "a.svg", "--for", "slide").expect(0, err="drew the story")
-    words = " ".join(re.findall(r">([^<>]+)<", t.read("a.svg").split("</style>")[1]))
+    words = slide(t, FROZEN)
     assert "n1 still trusts its lease" in words and FOLDED in words
     assert not re.search(r"event \d|green: leader|T2: term", words)
 
@@ -215,3 +219,33 @@ def test_text_omits_a_preparation_unless_it_is_asked_for(t):
     scenario = t.write("a.scenario", FROZEN)
     t.wavetank("render", "--text", scenario).expect(0, not_out="A lease")
     t.wavetank("render", "--text", "--prepare", scenario).expect(0, out="A lease")
+
+
+def test_a_rule_that_holds_messages_is_no_arrow(t):
+    lines = "hold n1 -> n3\nheartbeat n1\nsettle\nrelease n1 -> n3\n"
+    assert "messages n1 → n3 are no longer held" in story(t, LED + lines + ROUTINE)
+    render(t, LED + lines + ROUTINE, "a.mmd").expect(0)
+    assert "-x" not in t.read("a.mmd") and "line to ×" not in t.read("a.svg")
+
+
+def slide(t, text):
+    render(t, text, "a.svg", "--for", "slide").expect(0, err="drew the story")
+    body = t.read("a.svg").split("</style>")[1]
+    return html.unescape(" ".join(re.findall(r">([^<>]+)<", body)))
+
+
+def test_a_crowded_slide_leaves_out_the_routine_of_a_load(t):
+    restarts = "for n in n2 n3\nshutdown $n\nadvance 300ms\nrestart $n\nadvance 300ms\nend\n"
+    handover = "transfer n1 -> n3\nawait n3 leader within 1s\nshutdown n1\nadvance 300ms\n"
+    load = 'load api "add 1" every 50ms timeout 200ms\nadvance 300ms\n'
+    words = slide(t, LED + load + restarts + handover + "restart n1\nadvance 300ms\n")
+    assert words.count('"add 1" of api') == 1 and "caused by the handover of n1" in words
+    assert "later requests are left out" in words
+    assert "(line" not in words and "node is down" not in words
+
+
+def test_a_slide_gives_a_flights_duration_and_no_reasons_of_a_failure(t):
+    late = 'propose n1 "add 1" as w\ndelay n1 -> n3 80ms\nadvance 100ms\n'
+    words = slide(t, LED + late + "expect w refused\n")
+    assert re.search(r"sent 8\dms earlier", words) and '"add 1" as w' in words
+    assert "Expectation failed" in words and "Why it failed" not in words

@@ -44,6 +44,27 @@ static const char *outlasted_words(const teller *w, const trace_event *e)
     return JOIN(w, "before ", e->node, " ", deed);
 }
 
+static const char *milliseconds(const teller *w, sim_us us)
+{
+    return JOIN(w, trace_duration(us / 1000 * 1000).text);
+}
+
+/* "90ms ", or "" if it is too short to tell or differs among the peers. */
+static const char *disk_wait_words(const teller *w, const trace_event *reply)
+{
+    const sim_us us = reply->at_us - trace_delivery_behind(w->s->t, reply)->at_us;
+    return us < 1000 || w->x->message->ends_n > 1 ? "" : JOIN(w, milliseconds(w, us), " ");
+}
+
+/* A slide or a paper has no axis of time. */
+static const char *departure_words(const teller *w, const trace_event *send,
+                                   const trace_event *end)
+{
+    if (w->s->options.medium)
+        return JOIN(w, " ", milliseconds(w, end->at_us - send->at_us), " earlier");
+    return JOIN(w, " at ", milliseconds(w, send->at_us));
+}
+
 /* A flat arrow hides the flight, so the words must explain a late one. */
 static void say_lateness(const teller *w)
 {
@@ -52,12 +73,11 @@ static void say_lateness(const teller *w)
     const trace_event *send = trace_send_of(w->s->t, end);
     const bool is_late = told->is_late;
     if (told->has_waited_for_disk)
-        say(w, LOOK_DIM, "(it has waited for the disk)");
+        say(w, LOOK_DIM, JOIN(w, "(waited ", disk_wait_words(w, send), "for the disk)"));
     if (told->ends_n > 1 || !(is_late || told->outlasted))
         return;
     const bool has_time = is_late && !w->s->t->imported; /* a log's clock starts anywhere */
-    const char *words =
-        has_time ? JOIN(w, " at ", trace_duration(send->at_us / 1000 * 1000).text) : "";
+    const char *words = has_time ? departure_words(w, send, end) : "";
     if (is_late && told->is_on_slow_link)
         words = JOIN(w, words, " on a slow link");
     if (told->outlasted)

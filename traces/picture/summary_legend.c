@@ -20,6 +20,7 @@ typedef enum legend_item {
     VOTES,
     COPIES,
     CRASH,
+    STOP,
     NO_ARRIVAL,
     DOT,
     CIRCLE,
@@ -39,6 +40,7 @@ typedef enum legend_item {
     REPLIES,
     FOLDED,
     FOLDED_BRIEFLY,
+    LOAD_OMITTED,
     LEGEND_ITEMS
 } legend_item;
 
@@ -59,6 +61,7 @@ static const char *const texts[LEGEND_ITEMS] = {
     [VOTES] = "dashed arrow: votes",
     [COPIES] = "arrow: delivered",
     [CRASH] = "×: crash",
+    [STOP] = "×: stop",
     [NO_ARRIVAL] = "line to ×: dropped or held",
     [DOT] = "dot: involved",
     [CIRCLE] = "circle: recovery or setting",
@@ -78,13 +81,14 @@ static const char *const texts[LEGEND_ITEMS] = {
     [REPLIES] = "dashed arrow: reply",
     [FOLDED] = STORY_LEGEND,
     [FOLDED_BRIEFLY] = "routine messages are folded",
+    [LOAD_OMITTED] = "the load's later requests are left out",
 };
 
 /* The words of its row explain such a sign, or a Raft engineer knows it.  A slide omits these.
  */
-static const legend_item familiar[] = {LEADER,  CANDIDATE, FOLLOWER, DOWN,  GROUP,      TERM,
-                                       NO_TERM, REPLIES,   COPIES,   CRASH, NO_ARRIVAL, DOT,
-                                       CIRCLE,  STOPPED,   FAULT,    READ,  SNAPSHOT,   FACT};
+static const legend_item familiar[] = {LEADER,  CANDIDATE, FOLLOWER, DOWN,       GROUP, TERM,
+                                       STOP,    REPLIES,   COPIES,   NO_ARRIVAL, DOT,   CIRCLE,
+                                       STOPPED, FAULT,     READ,     SNAPSHOT,   FACT};
 
 static void find_lifelines(const layout *l, const node_state *columns, bool *has)
 {
@@ -124,7 +128,7 @@ static void find_sign(const layout *l, const row_sign *sign, bool *has)
     if (kind == SIGN_DOT)
         has[strcmp(sign->css, "b") == 0 ? CIRCLE : DOT] = true;
     has[GONE] |= sign->box == BOX_GONE;
-    has[CRASH] |= kind == SIGN_CROSS;
+    has[l->s->options.story ? STOP : CRASH] |= kind == SIGN_CROSS;
     if (kind == SIGN_RING)
         has[*sign->text == '!' ? HARMFUL : FACT] = true;
     if (kind == SIGN_BOX) {
@@ -199,6 +203,7 @@ int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text 
     has[ONE_WAY] = l->s->options.story && has[CUT_LINK] && has_one_way_cut(l, from, to);
     if (l->s->options.story && !l->s->t->imported)
         has[l->compact ? FOLDED_BRIEFLY : FOLDED] = true;
+    has[LOAD_OMITTED] = l->s->has_told_load && (size_t)l->rows_n < l->s->moments.n;
     if (l->s->options.story && layout_is_slide(l))
         for (size_t i = 0; i < sizeof familiar / sizeof *familiar; i++)
             has[familiar[i]] = false;

@@ -314,7 +314,8 @@ static void pack_slide(layout *l)
         l->packed = steps[i].packed && !swaps;
         place_columns(l, steps[i].share);
         const int32_t height = place_rows(l, steps[i].with_details && !swaps);
-        if (height <= page_room(l) && l->rows_n)
+        const bool needs_air = l->s->options.story && steps[i].with_details && !swaps;
+        if (height <= page_room(l) - (needs_air ? 2 * summary_line(l) : 0) && l->rows_n)
             return;
     }
     /* It takes several slides anyway, so nothing is squeezed or left out. */

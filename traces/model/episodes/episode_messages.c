@@ -153,6 +153,9 @@ static bool leaves_request_waiting(const episode_survey *s, const trace_event *d
         x && !trace_load_of(s->t, x) ? request_record_of(s->model, x) : NULL;
     if (!r)
         return false;
+    const bool is_answered = r->outcome && r->outcome < drop;
+    if (is_answered && trace_envelope_of(drop)->head.to == x->node_id)
+        return false; /* its node no longer waits for anything */
     return !r->outcome || r->outcome->as->request.status != SIM_STATUS_OK ||
            fault_after(s, drop) < r->outcome;
 }
@@ -420,6 +423,7 @@ void episode_take_cause(episode_survey *s, const trace_event *delivery)
     } else {
         x->message = new_message(s, delivery);
     }
+    s->caused_place = s->out->n;
     episode_note_effect(s, delivery);
 }
 

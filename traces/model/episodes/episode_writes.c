@@ -112,6 +112,9 @@ static bool takes_outcome(const episode_survey *s, size_t place, const trace_eve
         return false; /* something else has happened to either node since */
     if (place < w->answered_by[e->node_id])
         return false; /* each node's answers keep their order */
+    if (episode->asked.kind == TRACE_REQUEST_READ && !episode->asked.loads &&
+        place < s->caused_place)
+        return false; /* the reply to that message may have confirmed the read */
     /* Writes at different nodes are independent.  For all else the order matters: a read that
      * is answered before a write may miss it. */
     const bool is_write =
