@@ -41,6 +41,10 @@ typedef struct sim_app {
     const char *(*check)(const void *self, sim_text *out);
     uint64_t (*hash)(const void *self);            /* of the state; constant time */
     void (*show)(const void *self, sim_text *out); /* the state on one line: "6", "x=1 y=2" */
+    /* A number that follows from the text of `show` and is at most its length, such as that of
+     * the keys; constant time.  It spares a condition that text.  NULL if the state cannot
+     * grow. */
+    uint64_t (*size)(const void *self);
 } sim_app;
 
 const sim_app *sim_app_find(const char *name); /* NULL when there is none */

@@ -71,6 +71,7 @@ struct lang_run {
     bool has_accepted_loss;
     uint64_t observed_seq; /* of a scenario_query: its latest event */
     sim_text scratch;
+    struct lang_shown_state *shown_states; /* by node; NULL until one is needed (states.c) */
     sim_text targets; /* of the command that is being emitted */
     sim_set *lets;    /* parallel to the scenario's; empty: the name has no nodes yet */
     uint64_t **counts_by_node; /* by counter; NULL if its match has no `lets` (history.c) */

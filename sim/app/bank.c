@@ -292,6 +292,12 @@ static void bank_show(const void *self, sim_text *out)
     free(all);
 }
 
+static uint64_t bank_size(const void *self)
+{
+    const bank *b = self;
+    return b->accounts.n;
+}
+
 static const sim_app_command bank_commands[] = {
     {"open A", "ok; opens an empty account; an error if it exists", false},
     {"deposit A N",
@@ -326,4 +332,5 @@ const sim_app sim_app_bank = {
     .check = bank_check,
     .hash = bank_hash,
     .show = bank_show,
+    .size = bank_size,
 };

@@ -30,6 +30,7 @@ typedef struct pair {
 typedef struct kv {
     sim_table pairs;
     uint64_t sum; /* of every pair's hash: the order of commands leaves no mark */
+    uint64_t value_bytes;
     sim_words words;
 } kv;
 
@@ -73,6 +74,7 @@ static void extend(kv *s, pair *p, const char *value, size_t len)
 {
     s->sum -= pair_hash(p);
     sim_text_add(&p->value, value, len);
+    s->value_bytes += len;
     p->value_hash = fold(p->value_hash, value, len);
     s->sum += pair_hash(p);
 }
@@ -80,6 +82,7 @@ static void extend(kv *s, pair *p, const char *value, size_t len)
 static void set(kv *s, pair *p, const char *value, size_t len)
 {
     s->sum -= pair_hash(p);
+    s->value_bytes -= p->value.len;
     sim_text_clear(&p->value);
     p->value_hash = 0;
     s->sum += pair_hash(p);
@@ -147,6 +150,7 @@ static void do_delete(kv *s, pair *p, sim_text *answer)
     if (!p)
         return;
     s->sum -= pair_hash(p);
+    s->value_bytes -= p->value.len;
     sim_text_free(&p->value);
     sim_table_remove(&s->pairs, &p->key);
 }
@@ -262,6 +266,12 @@ static void kv_show(const void *self, sim_text *out)
     free(all);
 }
 
+static uint64_t kv_size(const void *self)
+{
+    const kv *s = self;
+    return s->pairs.n + s->value_bytes;
+}
+
 static const sim_app_command kv_commands[] = {
     {"get K", "the value, or (none) if the key does not exist", true},
     {"put K V", "ok", false},
@@ -288,4 +298,5 @@ const sim_app sim_app_kv = {
     .check = kv_check,
     .hash = kv_hash,
     .show = kv_show,
+    .size = kv_size,
 };

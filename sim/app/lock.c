@@ -51,6 +51,7 @@ typedef struct locks {
     uint64_t tick;
     uint64_t soonest;           /* nothing expires before that tick; UINT64_MAX: never */
     uint64_t granted, given_up; /* ever */
+    uint64_t waiting;           /* in all lines */
     uint64_t sum;               /* of the hashes of all claims */
     const lock *touched;        /* by the last command; NULL: none that is left */
     sim_words words;
@@ -89,6 +90,7 @@ static void join_line(locks *s, lock *l, claim *c)
     *(l->last ? &l->last->next : &l->first) = c;
     l->last = c;
     l->waiting++;
+    s->waiting++;
     s->sum += claim_hash(l, c);
 }
 
@@ -99,6 +101,7 @@ static void leave_line(locks *s, lock *l, claim *c)
     *(c->next ? &c->next->before : &l->last) = c->before;
     c->next = c->before = NULL;
     l->waiting--;
+    s->waiting--;
 }
 
 static void own(locks *s, lock *l, claim *c)
@@ -496,6 +499,12 @@ static void locks_show(const void *self, sim_text *out)
     free(all);
 }
 
+static uint64_t locks_size(const void *self)
+{
+    const locks *s = self;
+    return s->table.n + s->waiting;
+}
+
 static const sim_app_command lock_commands[] = {
     {"acquire LOCK OWNER [ttl TICKS]",
      "granted, or 'waiting 2' with the position in the queue. Acquiring again renews the "
@@ -532,4 +541,5 @@ const sim_app sim_app_lock = {
     .check = locks_check,
     .hash = locks_hash,
     .show = locks_show,
+    .size = locks_size,
 };

@@ -292,6 +292,12 @@ static void queue_show(const void *self, sim_text *out)
     free(all);
 }
 
+static uint64_t queue_size(const void *self)
+{
+    const queue *q = self;
+    return q->topics.n + q->held;
+}
+
 static const sim_app_command queue_commands[] = {
     {"put TOPIC MESSAGE", "ok; creates the topic if necessary", false},
     {"get TOPIC", "the oldest message, which is removed, or (none)", false},
@@ -316,4 +322,5 @@ const sim_app sim_app_queue = {
     .check = queue_check,
     .hash = queue_hash,
     .show = queue_show,
+    .size = queue_size,
 };

@@ -108,6 +108,12 @@ uint64_t sim_app_hash(const sim *t, sim_id node)
     return n->app ? t->app->hash(n->app) : 0;
 }
 
+uint64_t sim_app_size(const sim *t, sim_id node)
+{
+    const sim_node *n = node_of(t, node);
+    return n->app && t->app->size ? t->app->size(n->app) : 0;
+}
+
 uint64_t sim_role_changes(const sim *t, sim_id node)
 {
     return node_of(t, node)->role_changes;

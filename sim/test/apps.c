@@ -634,6 +634,12 @@ START_TEST(anything_goes_on_after_a_snapshot)
         ck_assert_uint_eq(app->hash(a), app->hash(b));
         ck_assert_pstr_eq(app->check(a, &said), NULL);
         ck_assert_pstr_eq(app->check(b, &said), NULL);
+        if (app->size) {
+            sim_text_clear(&said);
+            app->show(a, &said);
+            ck_assert_uint_le(app->size(a), said.len);
+            ck_assert_uint_eq(app->size(a), app->size(b));
+        }
         if (sim_random_between(&dice, 0, 19))
             continue;
         sim_text_clear(&bytes);

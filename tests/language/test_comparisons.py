@@ -6,6 +6,7 @@ import random
 import re
 
 import pytest
+from callgrind import instructions, needs_valgrind
 from random_scenarios import with_writes
 
 SIGNS = {
@@ -141,3 +142,34 @@ def test_elect_of_the_newest_leader_does_nothing(t):
         run(t, f"{pending}elect n1\nexpect w pending and queue 2 and n1 term 1\n").expect(0)
     run(t, "cluster 3\nelect n1\nisolate n1\nelect n2\nelect n1\n").expect(1, "it is leader")
     run(t, "cluster 3\nelect n1\npause n1\nelect n1\n").expect(1, "n1 is paused")
+
+
+def test_states_are_compared_as_texts_although_their_histories_differ(t):
+    queue = 'cluster 3\napp queue\nelect n1\npropose n1 "put t a"\nconverge\nisolate n3\n'
+    steps = [
+        ("put t b", 'n1.state != n3.state and n1 state "t=a,b"'),
+        ("get t", 'n1.state != n3.state and n1 state "t=b"'),
+        ("put t a", 'n1.state != n3.state and n1 not state "t=a"'),
+        ("get t", 'n1.state == n3.state and n1 state "t=a"'),
+    ]
+    lines = (f'propose n1 "{write}"\nsettle\nexpect {holds}\n' for write, holds in steps)
+    run(t, queue + "".join(lines)).expect(0)
+
+
+@pytest.mark.slow
+@needs_valgrind
+@pytest.mark.parametrize(
+    ("app", "write", "fault", "condition"),
+    [
+        ("queue", "put t m", "", "n1.state != n3.state and n1.term > 9"),
+        ("kv", "append k value", "isolate n3", 'n1.state == n3.state or n2 state "x"'),
+    ],
+)
+def test_a_wait_for_a_growing_state_takes_linear_time(t, app, write, fault, condition):
+    start = f'cluster 3\napp {app}\noption pre_vote on\nelect n1\npropose n1 "{write}"\n'
+    load = f'{fault}\nsettle\nload "{write}" every 2ms\n'
+    counts = []
+    for seconds in 1, 4:
+        t.write("x.scenario", f"{start}{load}never {condition} within {seconds}s\n")
+        counts.append(instructions(t, "run", "--no-trace", "x.scenario", only_in="sim_await"))
+    assert counts[1] <= 4.4 * counts[0]

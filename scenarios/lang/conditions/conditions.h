@@ -41,6 +41,9 @@ void lang_add_follows(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
  * so the same in all. */
 uint64_t lang_log_difference(const lang_run *r, sim_id a, sim_id b);
 void lang_put_log(const lang_run *r, sim_id node, sim_text *out); /* log "1@1 2@1" */
+/* These compare the text of an application's state (states.c). */
+bool lang_state_is(lang_run *r, sim_id node, const char *text);
+bool lang_states_are_equal(lang_run *r, sim_id a, sim_id b);
 
 /* The newest request of the name at this place.  False: there is none yet. */
 bool lang_request_of(const lang_run *r, uint32_t name, sim_request *out);

@@ -459,21 +459,13 @@ static bool parse_state(lang_parser *p, lang_predicate *out)
 
 static bool is_state(lang_run *r, const lang_predicate *t, sim_id node)
 {
-    if (unrestored(r, node))
-        return false;
-    sim_text_clear(&r->scratch);
-    r->source->app_show(r->self, node, &r->scratch);
-    return !strcmp(r->scratch.at ? r->scratch.at : "", t->text);
+    return !unrestored(r, node) && lang_state_is(r, node, t->text);
 }
 
 static bool have_same_state(lang_run *r, const lang_predicate *t, sim_id a, sim_id b)
 {
     (void)t;
-    sim_text state = sim_text_of("");
-    r->source->app_show(r->self, b, &state);
-    const bool is_same = !unrestored(r, b) && is_state(r, &(lang_predicate){.text = state.at}, a);
-    sim_text_free(&state);
-    return is_same;
+    return !unrestored(r, a) && !unrestored(r, b) && lang_states_are_equal(r, a, b);
 }
 
 static void show_state(lang_run *r, const lang_predicate *t, sim_id node, sim_text *out)
