@@ -1,5 +1,6 @@
 /* circling.c - see circling.h. */
 #include "scenarios/search/circling.h"
+#include "sim/base/compare.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -44,7 +45,8 @@ static void observe(void *self, const sim_event *e)
 }
 
 /* An exchange that ends is long only if it has much to carry: entries, messages in flight, or
- * tiny chunks.  A small cluster needs no long test, so a frequent cause stays cheap. */
+ * tiny chunks.  A small cluster needs no long test, so a frequent cause stays cheap.  The
+ * command has passed one of its limits already, which counts toward AT_LEAST. */
 static uint64_t deliveries_for(const sim *t)
 {
     enum { AT_LEAST = 1000, PER_ITEM = 50, SMALL_CHUNK = 20 };
@@ -55,7 +57,10 @@ static uint64_t deliveries_for(const sim *t)
         longest = last > longest ? last : longest;
         items += sim_node_options_of(t, id)->snapshot_chunk < SMALL_CHUNK ? DELIVERIES : 0;
     }
-    const uint64_t enough = AT_LEAST + PER_ITEM * (items + longest);
+    const sim_options *options = sim_options_of(t);
+    const uint64_t passed =
+        sim_min(sim_min(options->settle_limit, options->advance_limit), AT_LEAST);
+    const uint64_t enough = AT_LEAST - passed + PER_ITEM * (items + longest);
     return enough < DELIVERIES ? enough : DELIVERIES;
 }
 
@@ -71,16 +76,14 @@ static bool goes_on(sim *cluster, search_circling_test test, exchange *x)
     x->last_step = sim_steps(cluster) + (test == CIRCLING_GLANCE  ? DELIVERIES_AT_A_GLANCE
                                          : test == CIRCLING_BRIEF ? DELIVERIES_BRIEFLY
                                                                   : deliveries_for(cluster));
-    if (test == CIRCLING_GLANCE)
-        return sim_settle(cluster, 0, is_at_last_step, x, NULL);
-    sim_error error = {.no_progress = true};
-    while (error.no_progress && !is_at_last_step(x)) {
+    for (;;) { /* each `settle` has its own limit */
         const uint64_t before = sim_steps(cluster);
-        error.no_progress = false;
-        sim_settle(cluster, 0, NULL, NULL, &error);
-        error.no_progress &= sim_steps(cluster) > before;
+        sim_error error = {0};
+        if (sim_settle(cluster, 0, is_at_last_step, x, &error))
+            return true;
+        if (!error.no_progress || sim_steps(cluster) == before)
+            return false;
     }
-    return error.no_progress;
 }
 
 void search_judge_circling(sim *cluster, search_circling_test test, search_verdict *verdict)

@@ -61,8 +61,10 @@ typedef struct search_run {
     sim_toggle power_loss; /* that option */
     bool endless;          /* a command passed its limit of events */
     bool needs_more_time;  /* a probe did, so the run is played again with longer waits */
-    bool was_repeated;     /* for that reason */
+    bool had_harmless_storm; /* so it is played again without that watch (storm.h) */
+    bool was_repeated;       /* for the sake of longer waits */
     bool is_unproven;      /* it has an unsafe step, and a last probe that may time out */
+    search_storm_cut cut;  /* of its drill, or of its last move */
     step_remarks remarks;
     run_caveats caveats;
     search_drill drill; /* it stands in the place of the moves */
