@@ -61,7 +61,7 @@ def test_a_file_that_passes_or_fails_otherwise_is_replaced(t, other_bug):
 
 
 @pytest.mark.slow
-def test_a_file_that_was_not_fully_shrunk_is_replaced(t):
+def test_a_file_whose_shrinking_was_cut_short_is_replaced(t):
     """A merge of an interrupted shard writes such a file."""
     fuzz(t, *BUG, EARLY, "--shard", "1/1", "--found", "shard")
     record = "shard/shard-1-of-1.json"
@@ -70,6 +70,19 @@ def test_a_file_that_was_not_fully_shrunk_is_replaced(t):
     assert all("Shrinking was cut short" in text for text in files(t).values())
     (finding,), _ = fuzz(t, *BUG, LATE)
     assert seed_in(t, finding) > 100
+
+
+@pytest.mark.slow
+def test_a_file_whose_shrinking_has_reached_its_limit_is_kept_with_that_note(t):
+    fuzz(t, *BUG, EARLY, "--shard", "1/1", "--found", "shard")
+    record = "shard/shard-1-of-1.json"
+    t.write(record, t.read(record).replace('"shrunk": true', '"shrunk": false, "at_limit": true'))
+    fuzz(t, "--merge", "shard")
+    saved = files(t)
+    assert all("Shrinking reached its limit" in text for text in saved.values())
+    (finding,), summary = fuzz(t, *BUG, LATE)
+    assert files(t) == saved
+    assert summary["complete"] and not finding["shrunk"]
 
 
 @pytest.mark.slow

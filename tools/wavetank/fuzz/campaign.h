@@ -19,9 +19,11 @@
 
 enum { CAMPAIGN_SHARDS_MAX = 100000 };
 
-/* The beginnings of two comments in a finding's file, which a later search reads. */
-#define CAMPAIGN_FOUND_WITH_SEED  "Found by wavetank fuzz with seed "
-#define CAMPAIGN_NOT_FULLY_SHRUNK "Shrinking "
+/* The beginnings of comments in a finding's file, which a later search reads. */
+#define CAMPAIGN_FOUND_WITH_SEED "Found by wavetank fuzz with seed "
+#define CAMPAIGN_AT_LIMIT        "Shrinking reached its limit"
+#define CAMPAIGN_OUT_OF_TIME     "Shrinking ran out of time"
+#define CAMPAIGN_CUT_SHORT       "Shrinking was cut short"
 
 typedef struct campaign_totals {
     uint64_t runs, commands, events;

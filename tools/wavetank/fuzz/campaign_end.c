@@ -50,21 +50,18 @@ int campaign_write_finding(const campaign *c, finding *f)
     if (campaign_allows_difference(c, f) && !e->shrunk)
         sim_text_put(&remarks, "\nIt was not shrunk, because --allow-differences allows it.");
     else if (campaign_is_difference(c, f) && ran_out_of_time(f))
-        sim_text_put(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK "ran out of time.");
+        sim_text_put(&remarks, "\n" CAMPAIGN_OUT_OF_TIME ".");
     else if (campaign_is_difference(c, f))
-        sim_text_put(&remarks,
-                     e->shrunk ? "" : "\n" CAMPAIGN_NOT_FULLY_SHRUNK "was cut short.");
+        sim_text_put(&remarks, e->shrunk ? "" : "\n" CAMPAIGN_CUT_SHORT ".");
     else if (ran_out_of_time(f))
-        sim_text_put(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK
-                               "ran out of time; wavetank shrink continues it.");
+        sim_text_put(&remarks, "\n" CAMPAIGN_OUT_OF_TIME "; wavetank shrink continues it.");
     else if (e->at_limit)
-        sim_text_format(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK "reached its limit%s.",
+        sim_text_format(&remarks, "\n" CAMPAIGN_AT_LIMIT "%s.",
                         c->searches ? "; wavetank shrink has a higher one" : "");
     else if (!e->shrunk && f->class == CLASS_IN_BOTH)
         sim_text_put(&remarks, "\nBoth builds have this cause; wavetank shrink shortens it.");
     else if (!e->shrunk)
-        sim_text_put(&remarks, "\n" CAMPAIGN_NOT_FULLY_SHRUNK
-                               "was cut short; wavetank shrink continues it.");
+        sim_text_put(&remarks, "\n" CAMPAIGN_CUT_SHORT "; wavetank shrink continues it.");
     if (campaign_mixes(c) && f->class) {
         sim_text_format(&remarks, "\n%s: ", cause_class_words(f->class));
         mixed_check_put(&e->check.mixed, &remarks);

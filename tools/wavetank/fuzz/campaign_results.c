@@ -342,10 +342,11 @@ void scheduler_receive(void *self, pool_worker *w, pool_message *reply)
         scheduler_save(all, NULL);
     } else if (message->kind == WORKER_DONE) {
         if (e && j->task == WORKER_SHRINK) {
-            e->at_limit = message->at_limit;
-            e->out_of_time = message->out_of_time;
+            finding *f = &all->campaign->findings.at[j->finding];
+            e->at_limit = e->is_earlier ? f->earlier.at_limit : message->at_limit;
+            e->out_of_time = e->is_earlier ? f->earlier.out_of_time : message->out_of_time;
             e->shrunk = !e->at_limit;
-            scheduler_save(all, &all->campaign->findings.at[j->finding]);
+            scheduler_save(all, f);
         }
         if (!job_has_example(j) && all->board->slots[w->index].totals.runs)
             all->has_run = true;

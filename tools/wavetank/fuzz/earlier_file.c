@@ -52,9 +52,10 @@ static void take_story(const char *file, finding_earlier *out)
     const char *seed = strstr(file, found_by);
     const char *title = strstr(file, "\nscenario ");
     const char *end = title ? strstr(title, "\n\n# ") : NULL;
-    const bool is_fully_shrunk = !strstr(file, "\n# " CAMPAIGN_NOT_FULLY_SHRUNK);
-    if (!seed || !end || !is_fully_shrunk)
+    if (!seed || !end || strstr(file, "\n# " CAMPAIGN_CUT_SHORT))
         return;
+    out->at_limit = strstr(file, "\n# " CAMPAIGN_AT_LIMIT) != NULL;
+    out->out_of_time = strstr(file, "\n# " CAMPAIGN_OUT_OF_TIME) != NULL;
     out->seed = strtoull(seed + strlen(found_by), NULL, 10);
     out->guilty_rule = cause_record_read_guilty_rule(end);
     sim_text_add(&out->story, title + 1, (size_t)(end - title));

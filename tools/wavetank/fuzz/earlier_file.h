@@ -1,8 +1,10 @@
 /* earlier_file.h - lets a search keep the file that an earlier search has shrunk for a finding.
  *
  * A maintainer fixes one bug and searches again.  Most other findings come back, and shrinking
- * them anew would take most of the time.  So a saved file stays if it is unedited, was fully
- * shrunk, and still fails with the finding's cause and grade.
+ * them anew would take most of the time.  So a saved file stays if it is unedited, and still
+ * fails with the finding's cause and grade.  That includes one whose shrinking has used up its
+ * effort or its time, because this search has no more of either.  It excludes one whose
+ * shrinking was cut short by an interrupt or by --for.
  *
  * The main process reads the file, before it saves the finding's first run beside it.  A
  * worker runs it, because only workers load an engine. */

@@ -43,6 +43,7 @@ typedef struct finding_earlier { /* a file that may be kept; see earlier_file.h 
     sim_text story;              /* without its comments; empty: there is no such file */
     uint64_t seed;               /* that has found it */
     uint64_t guilty_rule;        /* that it records, as a bit; or 0 */
+    bool at_limit, out_of_time;  /* how its shrinking has ended, as in finding_example */
 } finding_earlier;
 
 typedef struct finding_example {
