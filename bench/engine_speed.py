@@ -29,15 +29,13 @@ PYTHON = "python3 -B sim/engines/examples/python/main.py"
 # The figure's name, the value of --engine, and a number of seeds that takes a few seconds.
 ENGINES = [
     ("native", "native", 20000),
-    ("craft", "build/engines/craft.so", 3000),
-    ("etcd", "build/engines/etcd.so", 1500),
+    ("craft", "craft", 3000),
+    ("tikv", "tikv", 2000),
+    ("etcd", "etcd", 1500),
+    ("openraft", "openraft", 300),
+    ("hashicorp", "hashicorp", 400),
+    ("microraft", "microraft", 300),
     ("etcd-program", "build/engines/etcd", 400),
-    ("tikv", "build/engines/tikv.so", 2000),
-    ("tikv-program", "build/engines/rust/release/tikv", 400),
-    ("openraft", "build/engines/openraft.so", 300),
-    ("hashicorp-plug-in", "build/engines/hashicorp.so", 400),
-    ("hashicorp", "build/engines/hashicorp", 400),
-    ("microraft", "java @build/engines/microraft/engine", 300),
     ("python", PYTHON, 100),
 ]
 
@@ -92,12 +90,17 @@ def search(engine: str, seeds: int) -> tuple[float, float]:
     sys.exit(f"{' '.join(command)}: it has new findings again and again")
 
 
+def is_built(engine: str) -> bool:
+    files = (ROOT / "build/engines").glob(f"{Path(engine).name}*")
+    return engine in ("native", PYTHON) or any(files)
+
+
 def main() -> None:
     if sys.argv[1:]:
         sys.exit(__doc__)
     adopt_orphans()
     for name, engine, seeds in ENGINES:
-        if engine != "native" and not (ROOT / engine.split()[-1].lstrip("@")).exists():
+        if not is_built(engine):
             print(f"{name:14} is not built")
             continue
         runs, events = search(engine, seeds)

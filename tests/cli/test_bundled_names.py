@@ -1,10 +1,12 @@
 """`--engine etcd` runs the bundled adapter, or says how to get it."""
 
+import json
 import os
 import shutil
 import sys
 from pathlib import Path
 
+import line_library
 import pytest
 from build_folder import PROGRAM, ROOT
 
@@ -20,7 +22,7 @@ def run(t):
     program = shutil.copy(PROGRAM, t.path("my build"))
     t.scenario("x.scenario", SCENARIO)
     environment = {"PATH": t.path("bin")}
-    return lambda *args: t.wavetank(*args, program=program, env=environment)
+    return lambda *args, **env: t.wavetank(*args, program=program, env=environment | env)
 
 
 def write_program(t, path, body):
@@ -83,3 +85,50 @@ def test_a_page_is_stale_when_the_named_adapter_has_changed(t, run):
     run(*docs, "--check").expect(0)
     write_program(t, "my build/engines/etcd", f"exec '{sys.executable}' '{TEMPLATE}'")
     run(*docs, "--check").expect(1)
+
+
+def write_both_builds(t):
+    """Returns the environment of the shared library, which notes its use in the file `loaded`."""
+    write_adapter(t, "my build/engines/etcd")
+    line_library.build(t)
+    shutil.move(t.path(line_library.LIBRARY), t.path("my build/engines/etcd.so"))
+    return {"RELAY_ENGINE": line_library.TEMPLATE}
+
+
+def search(run, engine, *options, **env):
+    done = run("fuzz", "--json", "-j1", "--seeds=4..5", "--engine", engine, *options, **env)
+    summary = json.loads(done.expect(0).out)
+    return [summary[key] for key in ("runs", "commands", "events")]
+
+
+@pytest.mark.slow
+def test_a_search_calls_the_shared_library_of_a_name_unless_it_is_logged(t, run):
+    relay = write_both_builds(t)
+    by_path = search(run, "my build/engines/etcd", **relay)
+    assert search(run, "etcd", "--engine-log=calls", **relay) == by_path
+    assert not t.exists("loaded")
+    assert search(run, "etcd", **relay) == by_path
+    assert t.read("loaded") == "worker\n"
+
+
+@pytest.mark.slow
+def test_a_shared_library_that_is_older_than_its_program_is_not_called(t, run):
+    relay = write_both_builds(t)
+    os.utime(t.path("my build/engines/etcd.so"), (0, 0))
+    search(run, "etcd", **relay)
+    assert not t.exists("loaded")
+
+
+@pytest.mark.slow
+def test_the_program_has_the_last_word_on_a_failure_of_the_shared_library(t, run):
+    relay = write_both_builds(t) | {"RELAY_FAULT": "panic", "RELAY_AT": line_library.RARE}
+    run("fuzz", "--seeds=4..4", "--engine", "etcd", **relay).expect(1, out="not repeatable")
+    assert "host" not in t.read("loaded")
+
+
+@pytest.mark.slow
+def test_a_test_runner_names_the_shared_library_of_its_program(t, run):
+    relay = write_both_builds(t)
+    library = t.path("my build/engines/etcd.so")
+    search(run, "my build/engines/etcd", WAVETANK_ENGINE_LIBRARY=library, **relay)
+    assert t.read("loaded") == "worker\n"

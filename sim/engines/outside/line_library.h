@@ -4,7 +4,8 @@
  * the system calls.  That worker ends at any failure of the library, and the pool repeats the
  * task with a separate process, which then reports the failure.  That is a new process of this
  * program, which serves the library on its standard input and output, exactly like an engine
- * program.  All other commands use such a process from the start. */
+ * program, or else the adapter's own program (outside_process_with_library()).  All other
+ * commands use such a process from the start. */
 #ifndef SIM_ENGINES_OUTSIDE_LINE_LIBRARY_H
 #define SIM_ENGINES_OUTSIDE_LINE_LIBRARY_H
 #include <stdbool.h>

@@ -19,6 +19,11 @@ const sim_engine *outside_process(const char *command, sim_error *error);
 /* A shared library that speaks the protocol (line_library.h); it counts as a program.  Only the
  * wavetank program can host one. */
 const sim_engine *outside_line_library(const char *path, sim_error *error);
+/* Two builds of one adapter.  Workers call the library where they may, and the program serves
+ * wherever a process is needed: for a log, a debugger, and the report of a failure.  `library`
+ * may be NULL. */
+const sim_engine *outside_process_with_library(const char *command, const char *library,
+                                               sim_error *error);
 /* For all programs: log, a file that gets all that is said, or NULL; seconds that an answer may
  * take. False: the file cannot be written. */
 enum { OUTSIDE_TIMEOUT_S = 10, OUTSIDE_REPEATED_HANG_S = 1, OUTSIDE_NO_TIMEOUT_S = INT32_MAX };

@@ -408,6 +408,8 @@ static void add_man(const cmd *const *all, sim_text *out)
                       "the folder of features\n.TP\n.B WAVETANK_INPUT_LOG\n"
                       "an existing file, which gets the path of each scenario, included file "
                       "and feature that is read, followed by a NUL\n"
+                      ".TP\n.B WAVETANK_ENGINE_LIBRARY\nthe engine's program as a shared "
+                      "library, which is called in its place where that is possible\n"
                       ".TP\n.B NO_COLOR\nno colour when set\n"
                       ".SH SEE ALSO\n.B wavetank help language\n"
                       "lists the words of a scenario.\n"

@@ -5,12 +5,12 @@
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/load/load.h"
 
-/* Go's adapters are also built as shared libraries, but only the programs work with a source
- * debugger. */
+#include <sys/stat.h>
+
 static const bundled_library libraries[] = {
     {"craft", "0.15.0", .file = "craft.so"},
-    {"etcd", "3.7.0", .file = "etcd"},
-    {"hashicorp", "1.7.3", .file = "hashicorp"},
+    {"etcd", "3.7.0", .file = "etcd", .quicker = "etcd.so"},
+    {"hashicorp", "1.7.3", .file = "hashicorp", .quicker = "hashicorp.so"},
     {"microraft", "0.9", .file = "microraft/engine", .is_java = true},
     {"openraft", "0.10.0-alpha.37", .file = "openraft.so"},
     {"tikv", "0.7.0", .file = "tikv.so"},
@@ -62,4 +62,17 @@ const char *bundled_adapter(const bundled_library *library)
     }
     sim_text_free(&path);
     return adapter->len ? adapter->at : NULL;
+}
+
+bool bundled_quicker_build(const bundled_library *library, sim_text *path)
+{
+    const char *program = bundled_adapter(library);
+    if (!library->quicker || !program)
+        return false;
+    sim_text_format(path, "%.*s%s", (int)(sim_file_name(program) - program), program,
+                    library->quicker);
+    struct stat slow;
+    struct stat quick;
+    return stat(program, &slow) == 0 && stat(path->at, &quick) == 0 &&
+           quick.st_mtime >= slow.st_mtime;
 }

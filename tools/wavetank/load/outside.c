@@ -2,14 +2,15 @@
 #include "tools/wavetank/load/outside.h"
 #include "sim/engines/outside/line_library.h"
 #include "sim/engines/outside/outside.h"
-#include "tools/wavetank/load/bundled_libraries.h"
+#include "tools/wavetank/cli/named_output.h"
 #include "tools/wavetank/io/files.h"
 #include "tools/wavetank/io/machine_paths.h"
 #include "tools/wavetank/io/program_path.h"
 #include "tools/wavetank/io/worker_pool.h"
+#include "tools/wavetank/load/bundled_libraries.h"
 #include "tools/wavetank/load/load.h"
-#include "tools/wavetank/cli/named_output.h"
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 static const char *nearest(const char *name)
@@ -90,6 +91,35 @@ static void know_folders(const char *what)
     sim_text_free(&word);
 }
 
+/* Appends the shared library that has the same adapter as the program, if one is known.  A test
+ * runner names that of its engine, which is the first, and no other program may inherit it. */
+static bool find_quicker_build(const bundled_library *bundled, sim_text *path)
+{
+    static const char variable[] = "WAVETANK_ENGINE_LIBRARY";
+    const char *named = getenv(variable);
+    if (bundled)
+        return bundled_quicker_build(bundled, path);
+    sim_text_put(path, named ? named : "");
+    unsetenv(variable);
+    return path->len > 0;
+}
+
+/* `bundled` is the library whose adapter `what` is, or NULL. */
+static const sim_engine *start(const char *what, const bundled_library *bundled,
+                               sim_error *error)
+{
+    if (outside_names_plugin(what))
+        return outside_plugin(what, error);
+    if (files_ends_in(what, ".so"))
+        return outside_line_library(what, error);
+    sim_text quicker = {0};
+    const bool has_quicker = find_quicker_build(bundled, &quicker);
+    const sim_engine *engine =
+        outside_process_with_library(what, has_quicker ? quicker.at : NULL, error);
+    sim_text_free(&quicker);
+    return engine;
+}
+
 /* A name that is nearly one of ours was hardly meant as a command. */
 static const sim_engine *find(const char *what, sim_error *error)
 {
@@ -99,6 +129,7 @@ static const sim_engine *find(const char *what, sim_error *error)
         return outside_fail(error, cmd_hint_near(near, NULL), "there is no engine '%s'", what);
     if (known)
         return known;
+    const bundled_library *bundled = bundled_library_named(what);
     what = outside_resolved(what);
     if (bundled_library_named(what)) { /* on the PATH, "etcd" would be etcd's server */
         outside_fail(error, NULL, "the bundled adapter of %s is not built", what);
@@ -106,9 +137,7 @@ static const sim_engine *find(const char *what, sim_error *error)
         return NULL;
     }
     know_folders(what);
-    const sim_engine *engine = outside_names_plugin(what)   ? outside_plugin(what, error)
-                               : files_ends_in(what, ".so") ? outside_line_library(what, error)
-                                                            : outside_process(what, error);
+    const sim_engine *engine = start(what, bundled, error);
     if (!engine)
         point_to_bundled_adapter(what, error);
     return engine;
