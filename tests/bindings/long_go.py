@@ -8,8 +8,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 from go_projects import BINDING, SHARED, copy_module, go, replace, template
-from harness import ROOT, check
+from harness import PROGRAM, ROOT, check
 
 ETCD, HASHICORP = Path(ROOT, "sim/engines/etcd"), Path(ROOT, "sim/engines/hashicorp")
 FAILURES = """switch os.Getenv("FAULT") {
@@ -115,6 +116,36 @@ def test_a_shared_library_fails_like_the_program(t):
             findings.append(list(files_below(found)))
         check(reports[0] == reports[1], "\n".join(reports))
         check(findings[0] == findings[1], findings)
+
+
+NOTES_ITS_HOST = """package main
+
+import "os"
+
+func init() {
+    host, _ := os.Executable()
+    notes, _ := os.OpenFile(os.Getenv("HOSTS"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+    notes.WriteString(host + "\\n")
+}
+"""
+
+
+@pytest.mark.parametrize("kind", ["go", "goroutines"])
+def test_a_long_search_of_go_test_calls_the_tests_as_a_shared_library(t, kind):
+    def is_called_directly(*flags, seeds="1000"):
+        hosts = t.path(t.write("hosts", ""))
+        go(t, "mine", "test", "-run=TestRaft/search", *flags, WAVETANK_SEEDS=seeds, HOSTS=hosts)
+        return os.path.realpath(PROGRAM) in t.lines("hosts")
+
+    t.wavetank("new", "--engine", kind, "mine").expect(0)
+    t.write("mine/host_test.go", NOTES_ITS_HOST)
+    assert is_called_directly()
+    assert not is_called_directly(seeds="5")
+    if kind == "go":  # no binary records this flag, so the library would have other code
+        t.write("other.go", t.read("mine/raft/raft.go") + "\nfunc init() { print() }\n")
+        replaced = {t.path("mine/raft/raft.go"): t.path("other.go")}
+        overlay = t.path(t.write("overlay.json", json.dumps({"Replace": replaced})))
+        assert not is_called_directly(f"-overlay={overlay}")
 
 
 def test_etcd_has_the_same_traces_and_findings_as_a_shared_library(t):

@@ -14,6 +14,7 @@ import (
 	"os/signal"
 	"runtime"
 	"syscall"
+	"testing"
 	"unsafe"
 )
 
@@ -44,6 +45,9 @@ func printStacksAtQuit() {
 
 func startAdapter() {
 	printStacksAtQuit()
+	if testing.Testing() { // main is that of the tests, and the arguments are the simulator's
+		os.Args = []string{os.Args[0], os.Getenv(engineVariable)}
+	}
 	started := make(chan struct{})
 	serve = func(answer func([]byte) []byte) {
 		redirectOutput()

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	engineVariable = "WAVETANK_GO_ENGINE" // is set when the test binary runs as the engine
+	engineVariable = "WAVETANK_GO_ENGINE" // is set, to its -test.run flag, when the test binary is the engine
 	defaultSeeds   = "300"
 	foundFolder    = "found"
 	searchName     = "search"
@@ -35,22 +35,24 @@ const (
 // rules in $WAVETANK_WAIVE.
 //
 // The simulator is $WAVETANK, or else wavetank on the PATH. It starts this test binary as its
-// engine, so -race, -cover and -coverpkg apply to the library.
+// engine, so -race, -cover and -coverpkg apply to the library. Without such flags of the build, a
+// search of 1,000 seeds or more gets the tests as a shared library, if there is a C compiler.
 func Test(t *testing.T, main func()) {
 	t.Helper()
-	TestBinary(t, main, func() (judged, covered string) { return os.Args[0], os.Args[0] })
+	TestBinary(t, main, func() (judged, covered string) { return os.Args[0], os.Args[0] }, buildLibrary)
 }
 
 // TestBinary is [Test] with other builds of this package's tests as the engine. build returns the
 // path of the one that is judged, and of the one that counts for -cover, which may be the same or "".
-func TestBinary(t *testing.T, main func(), build func() (judged, covered string)) {
+// library returns that of the judged one as a shared library, or "".
+func TestBinary(t *testing.T, main func(), build func() (judged, covered string), library func(*testing.T) string) {
 	t.Helper()
 	if os.Getenv(engineVariable) != "" {
 		main()
 		return
 	}
 	judged, covered := build()
-	engine := engineCommand(judged, t.Name(), judged == covered)
+	engine := newTestEngine(judged, t.Name(), judged == covered)
 	files, err := findScenarios()
 	if err != nil {
 		t.Fatal(err)
@@ -70,17 +72,25 @@ func TestBinary(t *testing.T, main func(), build func() (judged, covered string)
 		})
 	}
 	t.Run(searchName, func(t *testing.T) {
+		seeds, err := strconv.ParseUint(seedCount(), 10, 64)
+		if err != nil || seeds == 0 {
+			t.Fatalf("WAVETANK_SEEDS is %q, but must be a number of seeds, such as 10000", seedCount())
+		}
+		isCounted := judged == covered && testing.CoverMode() != ""
+		if seeds >= librarySeedsMin && !isCounted {
+			engine.library = library(t)
+		}
 		search(t, engine)
 		passed[searchName] = true
 	})
 	if covered != "" && covered != judged {
-		countCoverage(t, engineCommand(covered, t.Name(), true), files, passed)
+		countCoverage(t, newTestEngine(covered, t.Name(), true), files, passed)
 	}
 }
 
 // countCoverage repeats the runs. The other engine has given them their verdicts, so only a failure
 // that it has not shown is news.
-func countCoverage(t *testing.T, engine string, files []string, passed map[string]bool) {
+func countCoverage(t *testing.T, engine testEngine, files []string, passed map[string]bool) {
 	const news = "%s has passed, but fails when it is repeated for -cover, so it may be not repeatable:\n%s"
 	for _, file := range files {
 		if report, code := simulate(t, "run", engine, "--no-trace", "./"+file); code == 1 && passed[file] {
@@ -107,13 +117,20 @@ func searchArguments() []string {
 
 func seedCount() string { return cmp.Or(os.Getenv("WAVETANK_SEEDS"), defaultSeeds) }
 
-// engineCommand runs only the named test of a test binary.
-func engineCommand(binary, test string, isCovered bool) string {
+// A testEngine runs only one test of a test binary.
+type testEngine struct {
+	command string
+	runFlag string // in that command
+	library string // the same tests as a shared library, or ""
+}
+
+func newTestEngine(binary, test string, isCovered bool) testEngine {
 	levels := strings.Split(test, "/")
 	for i, name := range levels {
 		levels[i] = "^" + regexp.QuoteMeta(name) + "$"
 	}
-	words := []string{binary, "-test.run=" + strings.Join(levels, "/")}
+	runFlag := "-test.run=" + strings.Join(levels, "/")
+	words := []string{binary, runFlag}
 	// When the test ends, package testing adds up the counters of all processes in this folder.
 	if folder := flag.Lookup("test.gocoverdir"); isCovered && folder != nil && folder.Value.String() != "" {
 		words = append(words, "-test.gocoverdir="+folder.Value.String())
@@ -121,7 +138,7 @@ func engineCommand(binary, test string, isCovered bool) string {
 	for i, word := range words {
 		words[i] = shellWord(word)
 	}
-	return strings.Join(words, " ")
+	return testEngine{command: strings.Join(words, " "), runFlag: runFlag}
 }
 
 func shellWord(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
@@ -170,12 +187,13 @@ func scenariosIn(folder string, deep bool, inside []os.FileInfo) (files []string
 }
 
 // simulate returns the simulator's output and its exit code.
-func simulate(t *testing.T, command, engine string, args ...string) (report string, code int) {
+func simulate(t *testing.T, command string, engine testEngine, args ...string) (report string, code int) {
 	t.Helper()
 	program := cmp.Or(os.Getenv("WAVETANK"), "wavetank")
 	inputLog := newInputLog(t)
-	run := exec.Command(program, append([]string{command, "--engine", engine}, args...)...)
-	run.Env = append(os.Environ(), engineVariable+"=1", "WAVETANK_INPUT_LOG="+inputLog)
+	run := exec.Command(program, append([]string{command, "--engine", engine.command}, args...)...)
+	run.Env = append(os.Environ(), engineVariable+"="+engine.runFlag, "WAVETANK_INPUT_LOG="+inputLog,
+		"WAVETANK_ENGINE_LIBRARY="+engine.library)
 	// Both streams share one pipe. A search ends when that is closed, so it ends with this process.
 	output, err := run.CombinedOutput()
 	cacheDependsOnRun(t, run.Path, inputLog)
@@ -185,7 +203,7 @@ func simulate(t *testing.T, command, engine string, args ...string) (report stri
 			"Then put wavetank on the PATH, or set WAVETANK to its path.", err, Version)
 	}
 	// The test binary is deleted soon, so suggested commands name what a build writes.
-	report = strings.ReplaceAll(string(output), shellWord(engine), "./"+programName())
+	report = strings.ReplaceAll(string(output), shellWord(engine.command), "./"+programName())
 	if err != nil {
 		report += err.Error()
 	}
@@ -202,7 +220,7 @@ func programName() string {
 	return filepath.Base(strings.TrimSuffix(os.Args[0], ".test"))
 }
 
-func runScenario(t *testing.T, engine, file string) {
+func runScenario(t *testing.T, engine testEngine, file string) {
 	results := filepath.Join(t.TempDir(), "junit.xml")
 	report, code := simulate(t, "run", engine, "--no-trace", "--junit", results, "./"+file)
 	if code != 0 {
@@ -234,11 +252,7 @@ func runScenario(t *testing.T, engine, file string) {
 	t.Skipf("\n%s", report)
 }
 
-func search(t *testing.T, engine string) {
-	seeds := seedCount()
-	if n, err := strconv.ParseUint(seeds, 10, 64); err != nil || n == 0 {
-		t.Fatalf("WAVETANK_SEEDS is %q, but must be a number of seeds, such as 10000", seeds)
-	}
+func search(t *testing.T, engine testEngine) {
 	switch report, code := simulate(t, "fuzz", engine, searchArguments()...); code {
 	case 0:
 		mustBeSeen := strings.Contains("\n"+report, "\nremark ") ||

@@ -2,6 +2,7 @@ package goroutines
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,11 +32,33 @@ func Test(t *testing.T, main func()) {
 			covered = buildEngine(t, coverageFlags(t))
 		}
 		return buildEngine(t, nil), covered
-	})
+	}, buildLibrary)
 }
 
-// buildEngine adds points unless there are flags for coverage.
+func buildLibrary(t *testing.T) string {
+	t.Helper()
+	if buildSetting("CGO_ENABLED") != "1" {
+		return ""
+	}
+	library, err := compileTests(t, nil, "wavetank_library", "-buildmode=c-shared")
+	if err != nil {
+		t.Log("the search is slower, because its shared library cannot be built:", err)
+		return ""
+	}
+	return library
+}
+
 func buildEngine(t *testing.T, coverage []string) string {
+	t.Helper()
+	engine, err := compileTests(t, coverage, "")
+	if err != nil {
+		t.Fatalf("cannot build the engine: %v", err)
+	}
+	return engine
+}
+
+// compileTests adds points unless there are flags for coverage.
+func compileTests(t *testing.T, coverage []string, tag string, mode ...string) (string, error) {
 	t.Helper()
 	files, err := overlay.New()
 	if err != nil {
@@ -44,7 +67,7 @@ func buildEngine(t *testing.T, coverage []string) string {
 	defer files.Remove()
 	engine := filepath.Join(t.TempDir(), "engine.test")
 	// With -trimpath, a binary does not record its -ldflags.
-	flags := []string{"-race=false", "-tags=" + buildSetting("-tags"),
+	flags := []string{"-race=false", "-tags=" + buildSetting("-tags") + "," + tag,
 		"-ldflags=" + cmp.Or(buildSetting("-ldflags"), files.Setting("ldflags"), "-w")}
 	if coverage == nil {
 		if err := files.AddPoints(append(flags, "-test")...); err != nil {
@@ -52,14 +75,14 @@ func buildEngine(t *testing.T, coverage []string) string {
 		}
 	}
 	var output strings.Builder
-	args := slices.Concat(flags, coverage, []string{"-c", "-vet=off", "-o", engine})
+	args := slices.Concat(flags, coverage, mode, []string{"-c", "-vet=off", "-o", engine})
 	if err := files.Compile(&output, "test", args...); err != nil {
-		t.Fatalf("cannot build the engine: %v\n%s", err, &output)
+		return "", fmt.Errorf("%w\n%s", err, &output)
 	}
 	if files.Warning != "" {
 		t.Log("warning:", files.Warning)
 	}
-	return engine
+	return engine, nil
 }
 
 // coverageFlags repeats those of `go test`. The engine's counters are added to this binary's only if
