@@ -47,11 +47,11 @@ def report_of(program: str, folder: Path, files: Files) -> dict:
 
 
 def additions(whole: dict, part: dict) -> list[str]:
-    """A cut log may lose the line that links two names. The report must then say so."""
     found = []
     words = {word for server in whole["servers"] for word in server["aliases"]}
-    found += [f"the name {w}" for x in part["servers"] for w in x["aliases"] if w not in words]
-    if len(part["servers"]) > len(whole["servers"]) and "ambiguous" not in str(part["warnings"]):
+    named = part["servers"] + part["unmatched_names"]
+    found += [f"the name {w}" for x in named for w in x["aliases"] if w not in words]
+    if len(part["servers"]) > len(whole["servers"]):
         found.append("a server")
     terms = {x["term"] for x in whole["leaderships"]}
     found += [f"term {x['term']}" for x in part["leaderships"] if x["term"] not in terms | {None}]

@@ -141,7 +141,7 @@ def imported(t, *args, verdict=0, **more):
 def expect_leaders(report, expected, case=""):
     numbers = {
         server["name"]: i
-        for server in report["servers"]
+        for server in report["servers"] + report["unmatched_names"]
         for i in range(3)
         if {IDS[i], ADDRESSES[i]} & set(server["aliases"])
     }

@@ -53,7 +53,7 @@ def test_the_only_vote_of_a_failed_election_is_the_servers_own(t):
     check(any("ash got only its own vote" in line for line in report["why_it_waits"]), report)
     # Without the timeout, the first vote may be that of a peer.
     report = imported(t, t.write("x.log", "".join(text.splitlines(True)[:4])))
-    check(len(report["servers"]) == 2, report)
+    check(len(report["servers"]) == len(report["unmatched_names"]) == 1, report)
 
 
 def test_a_line_counts_for_the_end_of_one_leadership(t):

@@ -7,13 +7,13 @@ from pathlib import Path
 
 import pytest
 from build_folder import PROGRAM
-from cut_logs import CLUSTERS, Cut, all_cuts, files_of, problems_of
+from cut_logs import CLUSTERS, Cut, additions, all_cuts, files_of, problems_of, report_of
 from invented_logs import OUT, imported
 
 NOMAD = "hashicorp-nomad-1.11"
 STAMP = re.compile(r"\d\d:\d\d:[\d.]+")
 KNOWN_CUTS = {
-    "nuraft-3.0": [Cut("s2.log", "start", 60)],
+    "nuraft-3.0": [Cut("s2.log", "start", 60), Cut("s1.log", "width", 100)],
     NOMAD: [Cut("s2.log", "start", 33)],
     "hashicorp-vault-2.0": [Cut("s2.log", "width", 120), Cut("s1.log", "width", 370)],
     "etcd-3.6": [Cut("s3.log", "width", 200)],
@@ -65,6 +65,45 @@ def test_an_unknown_envelope_is_not_half_read(t):
     t.wavetank("import", "all.jsonl").expect(2, err=["not understood", "textPayload"])
 
 
+ENVELOPES = {
+    "logfmt": lambda lines: [f"host=db line={json.dumps(x)}" for x in lines],
+    "csv": lambda lines: ['db,"{}"'.format(x.replace('"', '""')) for x in lines],
+    "array": lambda lines: [json.dumps([{"message": x} for x in lines[:40]])],
+    "batch": lambda lines: [json.dumps({"message": "\n".join(lines[:40])})],
+}
+
+
+@pytest.mark.parametrize("envelope", ENVELOPES)
+@pytest.mark.parametrize("cluster", CLUSTERS)
+def test_lines_within_a_line_are_not_understood(t, cluster, envelope):
+    for name, lines in files_of(cluster).items():
+        t.write(f"logs/{name}", "\n".join(ENVELOPES[envelope](lines)) + "\n")
+    result = t.wavetank("import", "--json", "logs")
+    if result.code:
+        result.expect(2, err="not understood")
+    else:  # a banner above the first stamp has been read
+        report = json.loads(result.out)
+        assert not report["leaderships"] and report["lines"]["used"] <= 4
+
+
+@pytest.mark.parametrize("cluster", CLUSTERS)
+def test_lines_that_a_terminal_has_wrapped_name_no_server(tmp_path, cluster):
+    files = files_of(cluster)
+    lines = [x[i : i + 120] for x in files["s1.log"] for i in range(0, len(x), 120)]
+    wrapped = report_of(str(PROGRAM), tmp_path, files | {"s1.log": lines})
+    assert not additions(report_of(str(PROGRAM), tmp_path, files), wrapped)
+    assert "cut or wrapped at 120 columns" in str(wrapped["warnings"])
+
+
+def test_names_that_no_line_links_count_once(t):
+    for name, lines in files_of("hashicorp-consul-1.7").items():
+        t.write(f"logs/{name}", "\n".join(lines[len(lines) * 7 // 10 :]) + "\n")
+    report = imported(t, "logs")
+    assert [x["file"] is not None for x in report["servers"]] == [True] * 3
+    assert report["unmatched_names"]
+    t.wavetank("import", "logs").expect(0, out="Names that may belong to these servers")
+
+
 def test_utf8_after_utf16_is_refused(t):
     lines = [line + "\n" for line in files_of(NOMAD)["s1.log"]]
     t.write("s1.log", "".join(lines[:10]).encode("utf-16") + "".join(lines[10:]).encode())
@@ -80,7 +119,7 @@ def test_a_collectors_field_is_no_server(t):
         "db-2", "New leader elected"
     )
     report = imported(t, "--format", "hashicorp", t.write("all.log", text))
-    assert [x["name"] for x in report["servers"]] == ["ash", "db-1"]
+    assert [x["name"] for x in report["servers"] + report["unmatched_names"]] == ["db-1", "ash"]
 
 
 def raft_line(host, seconds, level, text):

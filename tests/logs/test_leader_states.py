@@ -248,7 +248,7 @@ def test_an_announced_name_is_linked_only_by_the_winner(t):
     lines = [follower(1), "election won: term=2 tally=2", announced]
     for second, servers in ((1.2, 1), (30, 2)):
         report = imported(t, log(t, "x.log", *zip((0, 1, second), lines)))
-        check(len(report["servers"]) == servers, report)
+        check(len(report["servers"] + report["unmatched_names"]) == servers, report)
     lines = [follower(3), announced, "heartbeat timeout reached, starting election"]
     lines[2] += ": last-leader-addr=192.0.2.1:1"
     lines += ["entering candidate state: term=3", follower(3, "192.0.2.1:1")]

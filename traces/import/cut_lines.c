@@ -2,6 +2,7 @@
 #include "traces/import/cut_lines.h"
 
 #include "sim/base/hash.h"
+#include "traces/import/log_line.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -86,6 +87,11 @@ bool cut_lines_is_cut(log_span line, size_t *width)
     if (characters > *width)
         *width = 0;
     return characters == *width || line.len == *width;
+}
+
+bool cut_lines_begins_record(log_span line)
+{
+    return (line.len > 2 && memcmp(line.at, "{\"", 2) == 0) || log_line_early_clock(line);
 }
 
 log_span cut_lines_whole_words(log_span line)

@@ -10,6 +10,9 @@
 size_t cut_lines_width(log_span sample, char line_end);
 /* Whether the line fills that width. A wider line disproves the cut, and sets *width to 0. */
 bool cut_lines_is_cut(log_span line, size_t *width);
+/* Whether the line begins with JSON or has a time of day early on.  After a cut line, any other
+ * may be its rest, which a terminal has wrapped. */
+bool cut_lines_begins_record(log_span line);
 /* Returns the line without its last word. A JSON record stays whole, because it shows by itself
  * whether it is cut. */
 log_span cut_lines_whole_words(log_span line);

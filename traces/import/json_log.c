@@ -122,8 +122,7 @@ static const char *collected_host(const sim_json *root, bool is_envelope)
     return is_envelope ? text_at(root, "host") : "";
 }
 
-/* Whether the text is a JSON record, or has a time of day before its first longer word. */
-static bool is_whole_line(const char *text)
+bool json_log_is_whole_line(const char *text)
 {
     enum { STAMP_WORD_BYTES_MAX = 4 }; /* "Mar", or "raft" before a date */
     text += strspn(text, " \t");
@@ -144,7 +143,7 @@ static const char *collected_line(const sim_json *root, const char *const found[
 {
     if (!*found[MESSAGE])
         return strpbrk(found[ENVELOPE], " {") ? found[ENVELOPE] : NULL;
-    if (is_whole_line(found[MESSAGE]))
+    if (json_log_is_whole_line(found[MESSAGE]))
         return found[MESSAGE];
     const bool has_logger = *found[LEVEL] || *found[MODULE] || *found[DROPPED];
     const bool is_collected = !has_logger && found[MESSAGE] == text_at(root, "message") &&

@@ -15,6 +15,8 @@ typedef struct json_log {
 
 /* The length of the object at the start of the text; 0 if it does not end. */
 size_t json_log_length(log_span text);
+/* Whether the text is a JSON record, or has a time of day before its first longer word. */
+bool json_log_is_whole_line(const char *text);
 /* Appends the text of a whole object. False: it is not JSON. `server_field` is a path
  * such as "labels.pod", or NULL. */
 bool json_log_flatten(log_span object, const char *server_field, sim_arena *arena,

@@ -5,13 +5,17 @@
  *     s2.log       10:00:01.250 heartbeat timeout reached: last-leader-addr=10.0.0.1:8300
  *     screen.txt   10:00:01.250 heartbeat timeout reached: last-leader-addr=10.0.
  *
- * As in log_copies.c, one line proves nothing, so whole files are judged. */
+ * As in log_copies.c, one line proves nothing, so whole files are judged.  A cut line can make
+ * a fact where the whole one makes none, so a copy with exact stamps may have a few of its own.
+ */
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/import/log_copies.h"
 
 #include <ctype.h>
 #include <stdlib.h>
+
+enum { OWN_LINES_LEAD_MAX = 16 }; /* after that many, a file is compared no further */
 
 typedef struct stamped_line { /* of a fact, or the first of a run */
     int64_t us;
@@ -24,7 +28,9 @@ typedef struct stamped_line { /* of a fact, or the first of a run */
 typedef struct evidence { /* about one file */
     int64_t first_us, last_us;
     const struct evidence *original; /* of one of its lines */
-    bool has_lines, has_shorter_line, has_own_line;
+    bool has_lines, has_shorter_line;
+    size_t own_lines;
+    size_t exact_lines; /* that an original has with the same fraction of a second */
 } evidence;
 
 static int by_stamp(const void *a, const void *b)
@@ -84,7 +90,7 @@ static void compare_line(const log_import *import, const stamped_line *line,
         own->first_us = line->us;
     own->last_us = line->us;
     own->has_lines = true;
-    if (own->has_own_line)
+    if (own->own_lines > own->exact_lines + OWN_LINES_LEAD_MAX)
         return;
     for (const stamped_line *other = first; other < end; other++) {
         const char *rest =
@@ -96,10 +102,11 @@ static void compare_line(const log_import *import, const stamped_line *line,
         if (!is_shorter && import->files[other->file].has_cut_lines)
             continue;
         own->has_shorter_line |= is_shorter;
+        own->exact_lines += !line->fact->stamp.whole_seconds;
         own->original = &files[other->file];
         return;
     }
-    own->has_own_line = !line->is_sample;
+    own->own_lines += !line->is_sample;
 }
 
 void log_mark_cut_copies(log_import *import)
@@ -117,9 +124,9 @@ void log_mark_cut_copies(log_import *import)
     for (uint32_t i = 0; i < files_n; i++) {
         const evidence *e = &files[i];
         const bool is_cut = e->has_shorter_line || import->files[i].has_cut_lines;
-        import->files[i].is_copy = is_cut && e->original && !e->has_own_line &&
-                                   e->first_us >= e->original->first_us &&
-                                   e->last_us <= e->original->last_us;
+        import->files[i].is_copy =
+            is_cut && e->original && 2 * e->own_lines <= e->exact_lines &&
+            e->first_us >= e->original->first_us && e->last_us <= e->original->last_us;
     }
     free(files);
     free(lines);

@@ -402,6 +402,34 @@ static void report_twins(const census *c)
     sim_text_free(&names);
 }
 
+/* Returns nodes that are all told apart from each other, with those of `first` preferred. */
+static sim_set distinct_nodes(const census *c, sim_set first)
+{
+    const sim_set *distinct = c->labels.import->distinct;
+    const sim_set rounds[] = {first, sim_first_nodes(c->n) & ~first};
+    sim_set chosen = 0;
+    for (size_t round = 0; round < 2; round++)
+        for (sim_id id = 0; (id = sim_next(rounds[round], id));)
+            if (!(chosen & ~distinct[id]))
+                chosen |= sim_one(id);
+    return chosen;
+}
+
+/* A report counts no more servers than the logs prove.  If s3.log has lost the line with its
+ * own address, then "s3" and that address are two nodes, but count once. */
+static void mark_uncounted_nodes(const census *c)
+{
+    sim_set with_log = 0;
+    for (sim_id id = 1; id <= c->n; id++)
+        if (c->nodes[id].stream)
+            with_log |= sim_one(id);
+    const sim_set writers = distinct_nodes(c, with_log);
+    const sim_set members = distinct_nodes(c, c->members);
+    const sim_set counted = sim_count(members) > sim_count(writers) ? members : writers;
+    for (sim_id id = 1; id <= c->n; id++)
+        c->labels.import->result.servers[id].may_be_other = !sim_has(counted, id);
+}
+
 /* ---- from labels to node IDs ---- */
 
 /* Whether a member belongs to the list. `previous` is the list itself unless another fact
@@ -545,6 +573,7 @@ bool log_identify(log_import *import)
         name_nodes(&c);
         sort_nodes(&c);
         report_twins(&c);
+        mark_uncounted_nodes(&c);
         rewrite_facts(&c);
         fold_lists(import->facts);
         rewrite_runs(&c);

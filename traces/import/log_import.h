@@ -107,6 +107,7 @@ typedef struct log_server {
     const char *file;       /* the first with its own lines; NULL if there is none */
     int64_t clock_shift_us; /* the largest that log_clock_shift() returns for it */
     bool several_hosts;     /* its ID is used in several groups, and not only in `file` */
+    bool may_be_other;      /* another word for one of the servers that lack this mark */
 } log_server;
 
 /* Each cluster corrects the clocks anew, for the time that a server's lines in it cover. */

@@ -71,6 +71,7 @@ void log_line_init(log_line *line)
 
 void log_line_begin_file(log_line *line)
 {
+    line->is_in_unknown_envelope = false;
     sim_key_table_free(&line->headings);
     sim_key_table_free(&line->host_headings);
 }
@@ -258,7 +259,7 @@ static bool flatten(log_line *line, json_log *record)
     /* An object without a message that follows other text is only an argument of that text. */
     const bool is_record = record->has_message || !before.len;
     if (is_record) {
-        line->lacks_message = !record->has_message && !record->is_envelope;
+        line->is_in_unknown_envelope = !record->has_message && !record->is_envelope;
         set_if_present(&line->server, (log_span){record->server, strlen(record->server)});
         set_if_present(record->is_envelope ? &line->outer_time : &line->json_time,
                        (log_span){record->time, strlen(record->time)});
@@ -267,6 +268,50 @@ static bool flatten(log_line *line, json_log *record)
         set_if_present(&line->process, (log_span){record->process, strlen(record->process)});
     }
     return true;
+}
+
+const char *log_line_early_clock(log_span text)
+{
+    for (size_t i = 0; i + 3 < text.len && i < (size_t)2 * STAMP_COLUMN_MAX; i++)
+        if (text.at[i] == ':' && text.at[i + 3] == ':')
+            return text.at + i;
+    return NULL;
+}
+
+/* Whether another log line begins after this quotation mark, as in
+ *
+ *     host=db1 line="10:00:01 [INFO] raft: entering leader state"
+ *     db1,"{""level"":""info"",…}"
+ */
+static bool quotes_line(log_span text, const char *mark)
+{
+    enum { STAMP_BYTES_MAX = 72 }; /* as Go prints a time */
+    if (mark > text.at && !strchr("=,;:[ \t", mark[-1]))
+        return false;
+    const char *inner = mark + 1 + strspn(mark + 1, " ");
+    const log_span before = {text.at, (size_t)(mark - text.at)};
+    if (sim_starts_with(inner, "{\\\"") || sim_starts_with(inner, "{\"\""))
+        return !log_level_in(before); /* else it is an argument of the server's line */
+    const log_span quotation = {inner, strcspn(inner, "\"")};
+    return json_log_is_whole_line(inner) &&
+           (quotation.len > STAMP_BYTES_MAX || log_level_in(quotation));
+}
+
+/* Whether the text has another log line in quotes or after a newline.  A NUL follows it. */
+static bool holds_other_line(log_span text)
+{
+    for (const char *at = text.at; (at = strpbrk(at, "\"\n")) && at < text.at + text.len; at++)
+        if (*at == '\n' ? json_log_is_whole_line(at + 1) : quotes_line(text, at))
+            return true;
+    return false;
+}
+
+/* A line without a stamp goes on with the record before it, and is wrapped as that is. */
+static bool continues_in_quotes(const log_line *line)
+{
+    const log_span text = line->text;
+    return line->follows_unknown_envelope && text.len && text.at[text.len - 1] == '"' &&
+           !log_line_early_clock(text);
 }
 
 /* Pasted JSON records may have lost the newlines between them. Returns the length up to the
@@ -341,7 +386,8 @@ size_t log_line_read(log_line *line, log_span raw)
     sim_arena_clear(&line->arena);
     line->host = line->program = line->process = (log_span){"", 0};
     line->outer_time = line->json_time = line->server = line->host;
-    line->is_cut_json = line->lacks_message = false;
+    line->follows_unknown_envelope = line->is_in_unknown_envelope;
+    line->is_cut_json = line->is_in_unknown_envelope = false;
     line->text = line->whole = cleaned(raw, &line->layers[0]);
     remove_host_column(line);
     /* An envelope is a collector's JSON record, whose message is the next layer. */
@@ -351,6 +397,8 @@ size_t log_line_read(log_line *line, log_span raw)
         if (!flatten(line, &record)) {
             line->is_cut_json = line->text.len > 2 && memcmp(line->text.at, "{\"", 2) == 0 &&
                                 !json_log_length(line->text);
+            line->is_in_unknown_envelope =
+                holds_other_line(line->text) || continues_in_quotes(line);
             break;
         }
         line->text = cleaned((log_span){line->flat.at, line->flat.len}, &line->layers[layer]);
@@ -383,22 +431,12 @@ static log_stamp better(log_stamp own, log_stamp outer)
     return outer.has_zone && !own.has_zone ? outer : own;
 }
 
-/* The first colon of something like "10:00:01" near the start, or NULL. This quick test saves
- * most searches for a second stamp. */
-static const char *early_clock(log_span text)
-{
-    for (size_t i = 0; i + 3 < text.len && i < (size_t)2 * STAMP_COLUMN_MAX; i++)
-        if (text.at[i] == ':' && text.at[i + 3] == ':')
-            return text.at + i;
-    return NULL;
-}
-
 log_precision log_line_precision(const log_line *line)
 {
     const log_span time = line->json_time;
     if (time.len)
         return memchr(time.at, '.', time.len) ? LOG_FRACTION : LOG_WHOLE_SECONDS;
-    const char *clock = early_clock(line->text);
+    const char *clock = log_line_early_clock(line->text);
     if (!clock || !log_is_digit(clock[1]) || !log_is_digit(clock[2]))
         return LOG_NO_OWN_STAMP;
     const size_t len = strlen(":00:01");
@@ -443,7 +481,7 @@ log_stamp log_line_stamp(log_line *line, const log_pattern *match, log_span *mes
      * Once a time is known, a stamp far inside the text does not count. */
     for (int i = 0; i < 2; i++) {
         log_span where;
-        if (best.form && !early_clock(*message))
+        if (best.form && !log_line_early_clock(*message))
             break;
         const log_stamp own = log_stamp_find(line->stamp, *message, &where);
         const bool is_leading = where.at - message->at <= STAMP_COLUMN_MAX;

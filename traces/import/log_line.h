@@ -17,7 +17,8 @@ typedef struct log_line {
     log_span outer_time, json_time, json_level;
     bool is_json;             /* the server's own line is a JSON record with a message */
     bool is_cut_json;         /* a JSON record that does not end */
-    bool lacks_message;       /* a JSON record without a known field for its message or line */
+    /* A JSON record without a known field for its message, or a text around other lines. */
+    bool is_in_unknown_envelope, follows_unknown_envelope;
     const char *server_field; /* see log_options */
     log_span server;          /* its value, which replaces the host */
     bool has_server_field;    /* in any line so far */
@@ -54,5 +55,9 @@ typedef enum log_escaping {
 } log_escaping;
 /* Appends the text with its tabs, quotes and backslashes as that wrapping writes them. */
 void log_line_escape(const char *text, log_escaping escaping, sim_text *out);
+
+/* The first colon of something like "10:00:01" near the start, or NULL. This quick test saves
+ * most searches for a stamp. */
+const char *log_line_early_clock(log_span text);
 
 #endif

@@ -217,7 +217,7 @@ static bool apply_format(log_import *import, uint8_t number)
     format_state *state = &m->formats[number];
     const bool is_early = !m->has_raft_facts; /* no format has found a Raft fact yet */
     /* A pattern would read only half of such a record. A user's format may need no message. */
-    if (m->line.is_cut_json || (m->line.lacks_message && format->built_in)) {
+    if (m->line.is_cut_json || (m->line.is_in_unknown_envelope && format->built_in)) {
         import->files[import->result.files_n - 1].has_cut_lines |= m->line.is_cut_json;
         count_not_understood(import, state);
         return true;

@@ -20,6 +20,8 @@ typedef struct scanner {
     size_t begun_bytes;   /* including those that were too many to keep */
     char line_end;        /* '\n' or '\r'; 0 until the first chunk has shown which */
     size_t cut_width;     /* see cut_lines.h; the first chunk shows it */
+    bool follows_cut;     /* the previous line has that width */
+    bool cut_reported;
     bool optional;        /* see log_source */
     bool may_be_binary;   /* a chunk with some of the current line has bytes that text lacks */
     bool binary_reported; /* one warning is enough for a file */
@@ -83,10 +85,19 @@ static bool take_line(scanner *s, log_span line)
     s->file->lines++;
     if (s->may_be_binary && line.len <= LOG_LINE_BYTES_MAX && !check_for_binary(s, line))
         return false;
-    if (line.len <= LOG_LINE_BYTES_MAX && cut_lines_is_cut(line, &s->cut_width)) {
-        s->file->has_cut_lines = true;
+    const bool is_rest = s->follows_cut && !cut_lines_begins_record(line);
+    s->follows_cut = line.len <= LOG_LINE_BYTES_MAX && cut_lines_is_cut(line, &s->cut_width);
+    if (s->follows_cut && !s->cut_reported)
+        log_warn(s->import,
+                 "The lines of %s seem to be cut or wrapped at %zu columns. Their last words, "
+                 "and what goes on in the next line, are left out.",
+                 s->file->name, s->cut_width);
+    s->cut_reported |= s->follows_cut;
+    s->file->has_cut_lines |= s->follows_cut;
+    if (is_rest)
+        return true;
+    if (s->follows_cut)
         line = cut_lines_whole_words(line);
-    }
     if (line.len <= LOG_LINE_BYTES_MAX)
         return log_match_line(s->import, line);
     s->import->result.too_long++;

@@ -4,8 +4,7 @@
  * A "diagnosis" is a cause with the log lines that prove or suggest it; its `cause` is 0 if
  * none was found.  s->changes[i] is 1 + the index in s->diagnoses of the diagnosis for the end
  * of leadership i, or 0 without one.  s->why is the paragraph "Why it waits", so a nonzero
- * why.lines_n means that the end of the logs needs an explanation.  A "mixture" is a log that
- * seems to hold several servers; no leader is taken from it. */
+ * why.lines_n means that the end of the logs needs an explanation. */
 #include "tools/wavetank/import/import_answer.h"
 
 #include "sim/base/lower_bound.h"

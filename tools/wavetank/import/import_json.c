@@ -94,15 +94,16 @@ static json_t *coincidences_of(const import_summary *s, const import_coincidence
     return list;
 }
 
-static json_t *servers_of(const log_result *result)
+static json_t *servers_of(const log_result *result, bool may_be_other)
 {
     json_t *list = json_array();
     for (const log_server *s = result->servers + 1; s <= result->servers + result->servers_n;
          s++)
-        json_array_append_new(list, json_pack("{ss so so sI}", "name", s->name, "aliases",
-                                              list_of(s->aliases, s->aliases_n), "file",
-                                              plain(s->file), "clock_shift_us",
-                                              (json_int_t)s->clock_shift_us));
+        if (s->may_be_other == may_be_other)
+            json_array_append_new(list, json_pack("{ss so so sI}", "name", s->name, "aliases",
+                                                  list_of(s->aliases, s->aliases_n), "file",
+                                                  plain(s->file), "clock_shift_us",
+                                                  (json_int_t)s->clock_shift_us));
     return list;
 }
 
@@ -382,9 +383,10 @@ void import_print_json(const import_summary *summary)
         (json_int_t)r->tally.not_understood, "too_long", (json_int_t)r->too_long);
     const char **groups = groups_by_section(summary);
     sim_text_put(out, "{");
-    put_value(json_pack("{so so so so so}", "recording", plain(summary->path), "format",
-                        plain(r->format->name), "lines", lines, "servers", servers_of(r),
-                        "groups", groups_of(summary)),
+    put_value(json_pack("{so so so so so so}", "recording", plain(summary->path), "format",
+                        plain(r->format->name), "lines", lines, "servers",
+                        servers_of(r, /*may_be_other=*/false), "unmatched_names",
+                        servers_of(r, /*may_be_other=*/true), "groups", groups_of(summary)),
               JSON_EMBED, out);
     put_leaderships(summary, groups, out);
     put_periods(summary, true, groups, out);

@@ -84,6 +84,21 @@ static void put_server(const trace *t, const log_server *server, sim_text *out)
     sim_text_char(out, '\n');
 }
 
+/* A list without entries has no heading. */
+static void put_servers(const import_summary *s, const char *heading, bool may_be_other,
+                        bool colour, sim_text *out)
+{
+    bool has_heading = false;
+    for (uint32_t id = 1; id <= s->result->servers_n; id++) {
+        if (s->result->servers[id].may_be_other != may_be_other)
+            continue;
+        if (!has_heading)
+            trace_put_heading(heading, colour, out);
+        has_heading = true;
+        put_server(s->t, &s->result->servers[id], out);
+    }
+}
+
 static void put_group(const import_summary *s, const log_group *group, sim_text *out)
 {
     const char *end = import_group_end(s, group);
@@ -611,9 +626,9 @@ void import_put_report(const import_summary *summary, bool all, bool colour, sim
     put_overview(summary, out);
     if (summary->result->groups_n > 1)
         put_groups(summary, all, colour, out);
-    trace_put_heading("Servers", colour, out);
-    for (uint32_t id = 1; id <= summary->result->servers_n; id++)
-        put_server(summary->t, &summary->result->servers[id], out);
+    put_servers(summary, "Servers", /*may_be_other=*/false, colour, out);
+    put_servers(summary, "Names that may belong to these servers", /*may_be_other=*/true,
+                colour, out);
     trace_put_heading("Who led when", colour, out);
     put_leaderships(summary, gaps, all, out);
     put_limits(summary, out);
