@@ -249,3 +249,9 @@ def test_a_slide_gives_a_flights_duration_and_no_reasons_of_a_failure(t):
     words = slide(t, LED + late + "expect w refused\n")
     assert re.search(r"sent 8\dms earlier", words) and '"add 1" as w' in words
     assert "Expectation failed" in words and "Why it failed" not in words
+
+
+def test_a_lost_answer_has_an_arrow_in_mermaid(t):
+    lines = 'request ann "add 50" to n1\ndrop n1 -> ann\nsettle\n'
+    render(t, LED + lines + ROUTINE, "a.mmd").expect(0)
+    assert re.search(r"(\w+) --x \1 : n1: its answer to ann", t.read("a.mmd").replace("<br/>", " "))

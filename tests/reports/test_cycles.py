@@ -78,7 +78,7 @@ def test_messages_that_circle_without_a_timer_are_a_cycle(t):
     text = Path(ROOT, "sim/engines/hashicorp/found/snapshot_sent_again_and_again.scenario")
     script = text.read_text("utf-8").split('section "A second later')[0]
     (words,), events = draw(t, script, "--engine", engine)
-    label = re.search(r"(\d+) more × AppendEntries \+ InstallSnapshot, refused by n3", words)
+    label = re.search(r"(\d+) more × AppendEntries \+ InstallSnapshot, with refusals by n3", words)
     check(int(label[1]) + 1 == count(events, kind="send", type="InstallSnapshot"), words)
 
 

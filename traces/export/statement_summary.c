@@ -27,21 +27,21 @@ static column_span span_of(const excerpt *s, sim_set nodes)
 /* An arrow between the hub's column and `end`, with the text that the builder has collected. */
 static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t end)
 {
+    const int32_t gaps = length_max(abs(end - hub), 1);
     if (row->arrows.lost)
         b->out->has_losses = true;
     else if (b->s->options.story ? row->arrows.dashed : row->arrows.inward)
         b->out->has_votes = true;
     else
         b->out->has_copies = true;
-    builder_add(
-        b,
-        (statement){.kind = STATEMENT_ARROW,
-                    .look = summary_arrow_look(row),
-                    .from = row->arrows.inward ? end : hub,
-                    .to = row->arrows.inward ? hub : end,
-                    .reply = row->arrows.dashed,
-                    .lost = row->arrows.lost},
-        (size_t)length_min(LANE_COLUMNS * abs(end - hub) + 8, (int32_t)b->limits.band_columns));
+    builder_add(b,
+                (statement){.kind = STATEMENT_ARROW,
+                            .look = summary_arrow_look(row),
+                            .from = row->arrows.inward ? end : hub,
+                            .to = row->arrows.inward ? hub : end,
+                            .reply = row->arrows.dashed,
+                            .lost = row->arrows.lost},
+                (size_t)length_min(LANE_COLUMNS * gaps + 8, (int32_t)b->limits.band_columns));
 }
 
 /* "to n1 n2", for the peers from the hub's column to `end`. */
@@ -76,11 +76,16 @@ static bool add_message_arrows(builder *b, const summary_row *row, int32_t hub)
 static bool add_summary_arrows(builder *b, const summary_row *row)
 {
     const int32_t hub = b->s->column_of[row->arrows.hub];
+    const column_span peers = span_of(b->s, row->arrows.peers);
+    const bool is_lost_answer = !row->arrows.hub && row->arrows.lost && row->arrows.dashed;
+    if (is_lost_answer && b->s->options.story && peers.first == peers.last) {
+        add_arrow(b, row, peers.first, peers.first); /* its client has no lifeline */
+        return true;
+    }
     if (hub < 0)
         return false;
     if (row->arrows.ends_piece || (b->s->options.story && row->arrows.lost))
         return add_message_arrows(b, row, hub);
-    const column_span peers = span_of(b->s, row->arrows.peers);
     const int32_t left = length_min(peers.first, hub);
     const int32_t right = length_max(peers.last, hub);
     if (left == right)

@@ -113,7 +113,8 @@ static void put_exchange(const trace *t, const trace_cycles *all, const trace_cy
     if (!c->types && c->rounds.first->kind == SIM_EVENT_TIMER)
         sim_text_format(out, "%s timer", sim_timer_name(c->rounds.first->as->timer.timer));
     if (c->refusers) {
-        sim_text_put(out, ", refused by");
+        const bool has_several_types = c->types & (c->types - 1);
+        sim_text_put(out, has_several_types ? ", with refusals by" : ", refused by");
         put_names(t, c->refusers, out);
     }
     put_unanswered(t, c, out);

@@ -201,6 +201,9 @@ static trace_episode_message facts_of(const episode_survey *s, const trace_event
     const trace_event *lifecycle = outlasted_lifecycle(s, e);
     const trace_event *request = is_refusal(m) ? trace_delivery_behind(s->t, send) : NULL;
     const trace_episode_message *told = request ? s->messages->told[request->seq] : NULL;
+    bool is_just_above = false; /* the episode of its own may have been added already */
+    for (size_t place = s->out->n; told && place && place + 2 > s->out->n; place--)
+        is_just_above |= episode_at(s, place)->message == told;
     return (trace_episode_message){
         .hub = hub_of(m),
         .outlasted = lifecycle
@@ -210,7 +213,7 @@ static trace_episode_message facts_of(const episode_survey *s, const trace_event
         .is_late = e->at_us - send->at_us > LATE_US,
         .is_on_slow_link = trace_model_fault(s->model, TRACE_FAULT_OWN_LATENCY, m->head.from,
                                              m->head.to) != NULL,
-        .is_reason_told = told && told->ends_n == 1 && request->seq == send->cause,
+        .is_reason_told = is_just_above && told->ends_n == 1 && request->seq == send->cause,
     };
 }
 
