@@ -37,6 +37,7 @@ struct step_watch {
     trace_stretch stretch;
     step_findings earlier;       /* in the windows before this one */
     bool has_ended;              /* the last check was made */
+    step_remarks remarks;        /* as that has found them */
     sim_text boot_reports;       /* they come before the first event, to which they belong */
     sim_library_observer others; /* the one that the caller has given */
     sim_observer observers[SIM_OBSERVERS_MAX];
@@ -124,12 +125,28 @@ static step_findings judge_to_end(step_watch *watch)
     return all;
 }
 
+/* Judges the run by all rules, unless it has outgrown its window.  Returns whether it keeps
+ * them, and thus those of safety too. */
+static bool keeps_all_rules(step_watch *watch)
+{
+    if (!watch->options.finds_remarks)
+        return false;
+    trace_breaches found;
+    trace_breaches_find_in_passed(watch->events, &found);
+    watch->remarks = found.n ? REMARKS_SOME : REMARKS_NONE;
+    const bool keeps_all = !found.n && !found.broken_waivers && !found.has_excused_step;
+    trace_breaches_free(&found);
+    return keeps_all;
+}
+
 static uint32_t make_last_check(void *self, sim *cluster)
 {
     step_watch *watch = self;
     if (watch->has_ended || sim_violation(cluster) || sim_violation_passed(cluster))
         return 0;
     watch->has_ended = true;
+    if (keeps_all_rules(watch))
+        return 0;
     const step_findings found = judge_to_end(watch);
     sim_add_broken_waivers(cluster, found.broken_waivers);
     if (found.has_excused_step)
@@ -144,15 +161,11 @@ bool step_watch_has_unsafe_step(step_watch *watch)
     return !watch->has_ended && judge_to_end(watch).rule;
 }
 
-step_remarks step_watch_find_remarks(const step_watch *watch)
+step_remarks step_watch_find_remarks(step_watch *watch)
 {
-    if (!watch->options.finds_remarks)
-        return REMARKS_NOT_JUDGED;
-    trace_breaches found;
-    trace_breaches_find_in_passed(watch->events, &found);
-    const step_remarks remarks = found.n ? REMARKS_SOME : REMARKS_NONE;
-    trace_breaches_free(&found);
-    return remarks;
+    if (!watch->remarks)
+        (void)keeps_all_rules(watch);
+    return watch->remarks;
 }
 
 void step_watch_rewind(step_watch *watch, uint64_t seq)

@@ -42,6 +42,6 @@ void step_watch_rewind(step_watch *watch, uint64_t seq);
 
 typedef enum step_remarks { REMARKS_NOT_JUDGED, REMARKS_NONE, REMARKS_SOME } step_remarks;
 /* Judges a run that has passed by all other rules too, unless it has outgrown its window. */
-step_remarks step_watch_find_remarks(const step_watch *watch);
+step_remarks step_watch_find_remarks(step_watch *watch);
 
 #endif

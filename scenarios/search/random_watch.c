@@ -24,12 +24,12 @@ static bool is_remarked(uint64_t seed, bool is_core)
     return seed <= REMARKED_FIRST || sim_hash_final(seed ^ REMARKED_SALT) % one_in == 0;
 }
 
-static bool is_routine(search_verb verb)
+static sim_verb verb_of(search_verb verb)
 {
     static sim_verb named[MOVE_COUNT]; /* looking it up costs as much as a small move */
     if (!named[verb])
         named[verb] = sim_verb_named(search_verbs[verb].text);
-    return bare_trace_is_routine_verb(named[verb]);
+    return named[verb];
 }
 
 /* As in a trace of an early release, a command has only its text, from which the model reads
@@ -38,7 +38,9 @@ static void emit_command(void *self, sim *t, const search_move *move)
 {
     search_random_watch *watch = self;
     sim_event_data as = {.command.head.text = search_verbs[move->verb].text};
-    if (!is_routine(move->verb)) {
+    if (bare_trace_is_routine_verb(verb_of(move->verb))) {
+        as.command.verb_id = verb_of(move->verb);
+    } else {
         sim_text_clear(&watch->line);
         search_move_write(move, watch->config, &watch->line);
         watch->line.at[strcspn(watch->line.at, "\n")] = '\0';
@@ -49,12 +51,12 @@ static void emit_command(void *self, sim *t, const search_move *move)
     sim_script_event(t, 0, SIM_EVENT_COMMAND, &as);
 }
 
-static void make_header(const scenario *opening, sim_config config, sim_arena *arena,
-                        trace_header *out)
+static void make_header(const scenario *opening, sim_config config, bool finds_remarks,
+                        sim_arena *arena, trace_header *out)
 {
     static const char *const names[] = {"n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"};
     static const trace_source no_text = {"", "", 0};
-    const run_options options = {.name = ""};
+    const run_options options = {.name = "", .lists_few_options = !finds_remarks};
     if (opening) {
         run_header(opening, &options, arena, out);
         return;
@@ -83,7 +85,7 @@ void search_random_watch_begin(search_random_watch *watch, const search_space *s
         options.window = CORE_WINDOW;
     sim_arena arena = {0};
     trace_header header;
-    make_header(opening, *config, &arena, &header);
+    make_header(opening, *config, options.finds_remarks, &arena, &header);
     watch->steps = step_watch_new(config->engine, &header, options, &watch->over);
     sim_arena_free(&arena);
     config->observers = watch->over.observers;

@@ -1,5 +1,6 @@
 /* arena.c - a chain of blocks; the newest is filled from its start. */
 #include "sim/base/arena.h"
+#include "sim/base/hints.h"
 #include <assert.h>
 #include <stdalign.h>
 #include <stdint.h>
@@ -32,7 +33,24 @@ static void block_free(sim_pool *pool, block *b)
     sim_pool_give(pool, b, sizeof *b + b->size);
 }
 
-static void *take(sim_arena *a, size_t bytes)
+/* Returns the new block. */
+static SIM_NOINLINE block *add_block(sim_arena *a, size_t bytes)
+{
+    block *b = a->head;
+    block *fresh = block_new(a->pool, b, bytes);
+    /* A piece larger than what is left of a good block goes behind it, so that the
+     * rest of the block is not lost. */
+    if (b && fresh->size == bytes) {
+        fresh->older = b->older;
+        b->older = fresh;
+    } else {
+        fresh->older = b;
+        a->head = fresh;
+    }
+    return fresh;
+}
+
+static inline void *take(sim_arena *a, size_t bytes)
 {
     assert(bytes <= SIZE_MAX / 4);
     const size_t unit = alignof(max_align_t);
@@ -40,19 +58,8 @@ static void *take(sim_arena *a, size_t bytes)
     if (!padded)
         padded = unit;
     block *b = a->head;
-    if (!b || b->size - b->used < padded) {
-        block *fresh = block_new(a->pool, b, padded);
-        /* A piece larger than what is left of a good block goes behind it, so that the
-         * rest of the block is not lost. */
-        if (b && fresh->size == padded) {
-            fresh->older = b->older;
-            b->older = fresh;
-        } else {
-            fresh->older = b;
-            a->head = fresh;
-        }
-        b = fresh;
-    }
+    if (!b || b->size - b->used < padded)
+        b = add_block(a, padded);
     void *p = b->bytes + b->used;
     b->used += padded;
     return p;

@@ -352,7 +352,10 @@ static void annotate_kind(sim *t, const sim_node *node, sim_event *event)
 void sim_annotate(sim *t, sim_event *event)
 {
     if (!event->node) {
-        sim_event_identify(event->kind, &event->as); /* a command */
+        const bool is_identified = event->kind == SIM_EVENT_COMMAND &&
+                                   event->as.command.verb_id && !event->as.command.head.op;
+        if (!is_identified)
+            sim_event_identify(event->kind, &event->as);
         return;
     }
     sim_node *node = sim_node_at(t, event->node);

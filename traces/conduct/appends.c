@@ -451,4 +451,6 @@ static void on_reaction(review *r, server *s)
         allow_commit(s);
 }
 
-const subject review_appends = {.event = on_event, .reaction = on_reaction};
+const subject review_appends = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND),
+                                .event = on_event,
+                                .reaction = on_reaction};

@@ -6,16 +6,22 @@
 
 #include <assert.h>
 
+#define ROUTINE(NAME)                                                                          \
+    [SIM_VERB_##NAME] = &(const sim_event_data)                                                \
+    {                                                                                          \
+        .command = {.head.text = "", .verb = "", .verb_id = SIM_VERB_##NAME }                  \
+    }
+/* The values of each routine command, which all its events share. */
+static const sim_event_data *const routine_commands[SIM_VERB_COUNT] = {
+    ROUTINE(ADVANCE),   ROUTINE(AWAIT),     ROUTINE(DELIVER), ROUTINE(DROP),
+    ROUTINE(DUPLICATE), ROUTINE(HEARTBEAT), ROUTINE(NEVER),   ROUTINE(PROPOSE),
+    ROUTINE(READ),      ROUTINE(REQUEST),   ROUTINE(RETRY),   ROUTINE(SETTLE),
+    ROUTINE(SNAPSHOT),  ROUTINE(TIMEOUT),
+};
+
 bool bare_trace_is_routine_verb(sim_verb verb)
 {
-    static const bool is_routine[SIM_VERB_COUNT] = {
-        [SIM_VERB_ADVANCE] = true,  [SIM_VERB_AWAIT] = true,     [SIM_VERB_DELIVER] = true,
-        [SIM_VERB_DROP] = true,     [SIM_VERB_DUPLICATE] = true, [SIM_VERB_HEARTBEAT] = true,
-        [SIM_VERB_NEVER] = true,    [SIM_VERB_PROPOSE] = true,   [SIM_VERB_READ] = true,
-        [SIM_VERB_REQUEST] = true,  [SIM_VERB_RETRY] = true,     [SIM_VERB_SETTLE] = true,
-        [SIM_VERB_SNAPSHOT] = true, [SIM_VERB_TIMEOUT] = true,
-    };
-    return is_routine[verb];
+    return routine_commands[verb] != NULL;
 }
 
 bool bare_trace_is_routine(sim_event_kind kind, const sim_event_data *as)
@@ -41,10 +47,15 @@ static void *copy(trace *t, const void *from, size_t bytes)
 
 enum { ANSWERS_MAX = 4 };
 
+typedef struct bare_message {
+    trace_envelope envelope;
+    trace_fields fields;
+} bare_message;
+
 /* A message while its engine describes it.  Its only own fields are those with yes or no. */
 typedef struct description {
     trace *t;
-    trace_fields fields;
+    trace_fields *fields;
     trace_value answers[ANSWERS_MAX];
     uint32_t answers_n;
 } description;
@@ -74,7 +85,7 @@ static void take_number(trace_fields *f, const sim_field *field)
 static void take_field(void *self, const sim_field *field)
 {
     description *d = self;
-    trace_fields *f = &d->fields;
+    trace_fields *f = d->fields;
     if (field->kind == SIM_FIELD_NUMBER && field->number <= INT64_MAX) {
         take_number(f, field);
     } else if (field->kind == SIM_FIELD_POINT && is_named(field, "prev")) {
@@ -97,29 +108,45 @@ static void take_field(void *self, const sim_field *field)
     }
 }
 
-static void add_envelope(trace *t, uint64_t id, trace_envelope m, const trace_fields *fields)
+static bare_message *add_message(trace *t, uint64_t id)
 {
-    m.fields = copy(t, fields, sizeof *fields);
-    m.own = NULL;
-    m.own_n = 0;
-    m.send = t->events_n;
-    trace_add_envelope(t, id, copy(t, &m, sizeof m));
+    bare_message *added = sim_arena_take(&t->arena, sizeof *added);
+    added->envelope.fields = &added->fields;
+    added->envelope.send = t->events_n;
+    trace_add_envelope(t, id, &added->envelope);
+    return added;
 }
 
 static void add_sent_message(trace *t, const sim_engine *engine, const sim_event *send)
 {
     const sim_message *message = send->as.message.message;
-    description d = {.t = t};
+    bare_message *added = add_message(t, send->as.message.id);
+    description d = {.t = t, .fields = &added->fields};
     sim_message_describe(engine, message, take_field, &d);
-    trace_envelope m = {*message, engine->types[message->type].name, .own = d.answers,
-                        .own_n = d.answers_n, .fields = &d.fields};
-    m.claim = trace_classify(&m);
-    if (m.reply) {
-        d.fields.prev = (sim_entry_id){0};
-        d.fields.has_prev = false;
+    trace_envelope *m = &added->envelope;
+    m->head = *message;
+    m->type = engine->types[message->type].name;
+    m->own = d.answers;
+    m->own_n = d.answers_n;
+    m->claim = trace_classify(m);
+    m->own = NULL;
+    m->own_n = 0;
+    if (m->reply) {
+        added->fields.prev = (sim_entry_id){0};
+        added->fields.has_prev = false;
     }
-    trace_fields_complete(&m, &d.fields);
-    add_envelope(t, send->as.message.id, m, &d.fields);
+    trace_fields_complete(m, &added->fields);
+}
+
+static void copy_message(trace *t, const trace_event *send)
+{
+    bare_message *added = add_message(t, send->as->message.id);
+    trace_fields *f = &added->fields;
+    *f = trace_event_fields(send);
+    f->terms = copy(t, f->terms, f->entries_n * sizeof *f->terms);
+    added->envelope = *trace_envelope_of(send);
+    added->envelope.fields = f;
+    added->envelope.send = t->events_n;
 }
 
 /* ---- events ------------------------------------------------------------------------------ */
@@ -146,19 +173,44 @@ static void strip_entries(trace *t, sim_event_data *as)
     as->append.members_n = 0;
 }
 
-/* The values of a routine event, with no pointer that leads out of the trace. */
-static const sim_event_data *routine_values(trace *t, const sim_event *e)
+/* Such as those of a search's moves (scenarios/search/random_watch.h). */
+static bool has_only_text(const sim_event_data *as)
 {
-    static const sim_event_data unread = {0}, passed = {.expect.passed = true};
+    return !as->command.verb && !as->command.options && !as->command.head.op &&
+           !as->command.head.links && !as->command.head.nodes;
+}
+
+/* Whether bare_values() can copy it, which is much faster than trace_add(). */
+static bool is_simple(const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_NOTE)
+        return !e->node && e->as.text.skipped;
+    if (e->kind == SIM_EVENT_COMMAND && has_only_text(&e->as))
+        return true;
+    if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_VOTE ||
+        e->kind == SIM_EVENT_TRUNCATE)
+        return e->cause && !(e->state.changed & SIM_STATE_CONFIG);
+    return bare_trace_is_routine(e->kind, &e->as);
+}
+
+/* The values of such an event, with no pointer that leads out of the trace. */
+static const sim_event_data *bare_values(trace *t, const sim_event *e)
+{
+    static const sim_event_data unread = {0}, passed = {.expect.passed = true},
+                                skipped = {.text = {.text = "", .skipped = true}};
+    if (e->kind == SIM_EVENT_NOTE)
+        return &skipped;
     if (e->kind == SIM_EVENT_APPLY || e->kind == SIM_EVENT_CLIENT)
         return &unread;
     if (e->kind == SIM_EVENT_EXPECT)
         return &passed;
+    if (e->kind == SIM_EVENT_COMMAND && routine_commands[e->as.command.verb_id])
+        return routine_commands[e->as.command.verb_id];
     const size_t bytes = sim_event_table[e->kind].bytes;
     if (e->kind == SIM_EVENT_COMMAND) {
         sim_event_data *as = sim_arena_take(&t->arena, bytes);
-        as->command.head.text = as->command.verb = "";
         as->command.verb_id = e->as.command.verb_id;
+        as->command.head.text = sim_arena_string(&t->arena, e->as.command.head.text);
         return as;
     }
     sim_event_data *as = copy(t, &e->as, bytes);
@@ -182,7 +234,11 @@ static const sim_event_data *routine_values(trace *t, const sim_event *e)
         as->disk.file = blank(as->disk.file);
     } else if (e->kind == SIM_EVENT_SNAPSHOT) {
         as->snapshot.wrong = NULL;
-    } else {
+    } else if (e->kind == SIM_EVENT_ROLE) {
+        as->role.why = blank(as->role.why);
+        as->role.causes = NULL;
+        as->role.causes_n = 0;
+    } else if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE) {
         as->request.name = as->request.command = as->request.answer = "";
         as->request.command_len = as->request.answer_len = 0;
     }
@@ -210,14 +266,14 @@ static void add_event(trace *t, const sim_event *e)
     const uint64_t seq = t->events_n + 1;
     const uint64_t cause = seq == e->seq ? e->cause : seq_of(t, e->cause);
     const uint32_t file_line = (uint32_t)(e->seq + 1);
-    if (!bare_trace_is_routine(e->kind, &e->as)) {
+    if (!is_simple(e)) {
         trace_record record = {.is = *e, .file_line = file_line};
         record.is.seq = seq;
         record.is.cause = cause;
         trace_add(t, &record, /*keep=*/true);
         return;
     }
-    const sim_event_data *as = routine_values(t, e);
+    const sim_event_data *as = bare_values(t, e);
     sim_state *delta = e->state.changed ? copy(t, &e->state, sizeof *delta) : NULL;
     if (delta) {
         if (!(delta->changed & SIM_STATE_TERM)) /* the rules read it without asking */
@@ -239,7 +295,7 @@ static void add_event(trace *t, const sim_event *e)
 
 trace *bare_trace_new(const trace_header *header)
 {
-    enum { USUAL_EVENTS = 1000 };
+    enum { USUAL_EVENTS = 4000 };
     trace *t = trace_new();
     trace_reserve_events(t, USUAL_EVENTS);
     trace_set_header(t, header);
@@ -265,11 +321,8 @@ void bare_trace_add_reports(trace *t, uint64_t run_seq, const char *text, size_t
 
 void bare_trace_copy(trace *t, const trace *from, const trace_event *e)
 {
-    if (e->kind == SIM_EVENT_SEND) {
-        trace_fields fields = trace_event_fields(e);
-        fields.terms = copy(t, fields.terms, fields.entries_n * sizeof *fields.terms);
-        add_envelope(t, e->as->message.id, *trace_envelope_of(e), &fields);
-    }
+    if (e->kind == SIM_EVENT_SEND)
+        copy_message(t, e);
     sim_event event = trace_sim_event(e);
     event.seq = bare_trace_run_seq(e);
     event.cause = e->cause ? bare_trace_run_seq(&from->events[e->cause - 1]) : 0;

@@ -386,4 +386,8 @@ static void on_reaction(review *r, server *s)
         judge_leader_heard(r, s, after);
 }
 
-const subject review_campaigns = {.event = on_event, .reaction = on_reaction};
+const subject review_campaigns = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
+                                           SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(VOTE) |
+                                           SIM_KIND_BIT(RESTART),
+                                  .event = on_event,
+                                  .reaction = on_reaction};

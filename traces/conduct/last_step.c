@@ -139,4 +139,4 @@ static void on_event(review *r, server *s, const trace_event *e)
         breach_set_entries(b, s->id, index, index);
 }
 
-const subject review_last_step = {.event = on_event};
+const subject review_last_step = {.kinds = ALL_KINDS, .event = on_event};

@@ -252,4 +252,8 @@ static void on_event(review *r, server *s, const trace_event *e)
         judge_late_append(r, s, e);
 }
 
-const subject review_logs = {.event = on_event};
+const subject review_logs = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
+                                      SIM_KIND_BIT(APPEND) | SIM_KIND_BIT(TRUNCATE) |
+                                      SIM_KIND_BIT(COMMIT) | SIM_KIND_BIT(SNAPSHOT) |
+                                      SIM_KIND_BIT(PREEMPT),
+                             .event = on_event};

@@ -513,5 +513,10 @@ static void on_time(review *r, server *s)
                       review_duration(r, review_patience(r, s)));
 }
 
-const subject review_replication = {
-    .event = on_event, .reaction = on_reaction, .time = on_time};
+const subject review_replication = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
+                                             SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(APPEND) |
+                                             SIM_KIND_BIT(REQUEST) | SIM_KIND_BIT(RESPONSE) |
+                                             SIM_KIND_BIT(TIMER),
+                                    .event = on_event,
+                                    .reaction = on_reaction,
+                                    .time = on_time};

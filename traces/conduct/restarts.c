@@ -164,4 +164,7 @@ static void on_event(review *r, server *s, const trace_event *e)
         event_list_add(list, e);
 }
 
-const subject review_restarts = {.event = on_event};
+const subject review_restarts = {.kinds = SIM_KIND_BIT(SEND) | SIM_KIND_BIT(TRUNCATE) |
+                                          SIM_KIND_BIT(COMMIT) | SIM_KIND_BIT(DISK) |
+                                          SIM_KIND_BIT(SNAPSHOT) | SIM_KIND_BIT(RESTART),
+                                 .event = on_event};

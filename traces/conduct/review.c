@@ -108,11 +108,6 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
     return b;
 }
 
-const trace_node *review_node(const review *r, sim_id id)
-{
-    return trace_model_node(r->model, id);
-}
-
 const trace_node *review_final_node(const review *r, sim_id id)
 {
     assert(r->violation && id);

@@ -33,6 +33,7 @@
 #ifndef TRACES_CONDUCT_REVIEW_H
 #define TRACES_CONDUCT_REVIEW_H
 #include "sim/checker/rules.h"
+#include "sim/event/kind_bit.h"
 #include "traces/conduct/breaches.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/faults.h"
@@ -206,12 +207,15 @@ typedef struct message_facts {
 typedef struct review {
     const trace *t;
     trace_model *model;     /* just before the event that is being judged */
+    const trace_node *nodes; /* the model's */
+    uint32_t nodes_n;
     const trace_event *end; /* follows the last event that is judged */
     trace_breaches *out;
     const trace_event *command; /* of the scenario: the latest one, or NULL */
     const trace_event *write;   /* the latest request of a `propose` or a `request` */
     server *servers;            /* by id */
     message_facts *messages;
+    uint32_t readers[SIM_EVENT_COUNT]; /* a bit for each subject that reads this kind */
     uint64_t highest_term; /* that any server has been in */
     /* One PreVote proves that for all, also for one that has waited for its sender's disk. */
     bool pre_votes_name_next_term;
@@ -252,7 +256,11 @@ static inline void breach_set_entries(trace_breach *b, sim_id whose, uint64_t fi
     b->index_min = first;
     b->index_max = last;
 }
-const trace_node *review_node(const review *r, sim_id id);
+static inline const trace_node *review_node(const review *r, sim_id id)
+{
+    assert(id - 1U < r->nodes_n);
+    return &r->nodes[id - 1];
+}
 const trace_node *review_final_node(const review *r, sim_id id); /* at the violation */
 /* The event of the violation's fact 0 or 1, or NULL. */
 const trace_event *review_fact(const review *r, int fact);
@@ -397,9 +405,12 @@ void snapshots_explain_wrong_members(review *r);
 
 /* ---- the rules ---- */
 
-/* Each file judges one subject.  Any of its functions may be NULL. */
+#define ALL_KINDS ((UINT64_C(1) << SIM_EVENT_COUNT) - 1)
+
+/* Each file judges one subject.  `reaction` and `time` may be NULL. */
 typedef struct subject {
-    /* Each event of the server, after the reaction to it has begun if it is an input. */
+    uint64_t kinds; /* of the events that it reads */
+    /* Each such event of the server, after the reaction to it has begun if it is an input. */
     void (*event)(review *r, server *s, const trace_event *e);
     /* The end of a reaction whose effects are its own.  The model shows the server after it. */
     void (*reaction)(review *r, server *s);

@@ -228,4 +228,7 @@ static void on_reaction(review *r, server *s)
             judge_sent_term(r, s, after, re->effects.at[i]);
 }
 
-const subject review_terms = {.event = on_event, .reaction = on_reaction};
+const subject review_terms = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
+                                       SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(TERM),
+                              .event = on_event,
+                              .reaction = on_reaction};

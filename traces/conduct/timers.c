@@ -171,4 +171,5 @@ static void on_time(review *r, server *s)
             waited);
 }
 
-const subject review_timers = {.event = on_event, .reaction = on_reaction, .time = on_time};
+const subject review_timers = {
+    .kinds = ALL_KINDS, .event = on_event, .reaction = on_reaction, .time = on_time};

@@ -165,7 +165,6 @@ static void on_event(review *r, server *s, const trace_event *e)
         s->reaction.is_term_new = m->head.term > r->highest_term;
     if (e->kind == SIM_EVENT_SEND && m->rpc == TRACE_RPC_PRE_VOTE && !m->reply)
         r->pre_votes_name_next_term |= m->head.term > review_node(r, s->id)->term;
-    r->highest_term = sim_max(r->highest_term, e->delta->term);
     if (r->has_other_votes)
         return;
     follow_used_votes(r, s, e);
@@ -373,4 +372,7 @@ static void on_reaction(review *r, server *s)
         judge_refusal(r, s, reply);
 }
 
-const subject review_votes = {.event = on_event, .reaction = on_reaction};
+const subject review_votes = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
+                                       SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(VOTE),
+                              .event = on_event,
+                              .reaction = on_reaction};

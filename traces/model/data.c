@@ -28,7 +28,7 @@ typedef struct message_slot {
 } message_slot;
 
 struct trace_index {
-    message_slot *slots; /* open addressing, at most three quarters full */
+    message_slot *slots; /* open addressing, at most half full */
     size_t slots_n, used, events_capacity;
     const void *recent[RECENT]; /* recently kept values, by their hash */
     size_t recent_bytes[RECENT];
@@ -85,8 +85,8 @@ static message_slot *slot_of(message_slot *slots, size_t n, uint64_t id)
 void trace_add_envelope(trace *t, uint64_t id, const trace_envelope *message)
 {
     struct trace_index *x = t->index;
-    if (x->used++ >= x->slots_n / 4 * 3) {
-        const size_t n = x->slots_n ? x->slots_n * 2 : 64;
+    if (x->used++ >= x->slots_n / 2) {
+        const size_t n = x->slots_n ? x->slots_n * 2 : 512;
         message_slot *slots = sim_alloc(n * sizeof *slots);
         for (size_t i = 0; i < x->slots_n; i++)
             if (x->slots[i].message)

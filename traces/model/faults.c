@@ -173,6 +173,8 @@ static void read_disk(fault_table *table, const trace_event *e)
 {
     const sim_disk_op op = e->as->disk.op_id;
     const sim_id node = e->node_id;
+    if (op == SIM_DISK_OP_SUBMITTED || op == SIM_DISK_OP_NOTIFIED)
+        return;
     if (op == SIM_DISK_OP_DURABLE || trace_tear_is_partly_written(e)) {
         read_write(table, e);
     } else if (op == SIM_DISK_OP_HELD || op == SIM_DISK_OP_RELEASED) {
@@ -455,7 +457,8 @@ static void read_command(fault_table *table, const trace *t, flight_list flights
         read_link_quality(table, t, e);
     else if (verb == SIM_VERB_SKEW || verb == SIM_VERB_DRIFT)
         read_clock(table, t, e);
-    else if (trace_command_is_about_noop(e))
+    else if ((verb == SIM_VERB_HOLD || verb == SIM_VERB_RELEASE) &&
+             trace_command_is_about_noop(e))
         switch_servers(table, t, e, TRACE_FAULT_NOOP_HELD, verb == SIM_VERB_HOLD);
 }
 

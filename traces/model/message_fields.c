@@ -23,11 +23,9 @@ static bool read_number(const trace_envelope *m, const char *name, uint64_t *out
     return value != NULL;
 }
 
-trace_fields trace_fields_of(const trace_envelope *m)
+trace_fields trace_fields_read(const trace_envelope *m)
 {
     assert(m->type);
-    if (m->fields)
-        return *m->fields;
     trace_fields f = {0};
     const trace_value *entries = trace_own(m, "entries", TRACE_TEXTS);
     f.has_prev = !m->reply && read_entry(m, "prev", &f.prev);

@@ -27,7 +27,11 @@ typedef struct trace_fields {
     bool is_bare;     /* a heartbeat that says nothing about the log */
 } trace_fields;
 
-trace_fields trace_fields_of(const trace_envelope *m);
+trace_fields trace_fields_read(const trace_envelope *m); /* from its own fields */
+static inline trace_fields trace_fields_of(const trace_envelope *m)
+{
+    return m->fields ? *m->fields : trace_fields_read(m);
+}
 /* Sets has_range, end and is_bare, which follow from the other members. */
 void trace_fields_complete(const trace_envelope *m, trace_fields *f);
 static inline trace_fields trace_event_fields(const trace_event *e)

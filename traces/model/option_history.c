@@ -64,9 +64,12 @@ static uint32_t cluster_line(const trace *t, trace_option_id option)
 static void read_header(option_history *h, const trace *t)
 {
     const sim_set all = sim_first_nodes(t->header.nodes_n);
+    trace_setting *unset = sim_arena_take(&h->arena, TRACE_OPTION_COUNT * sizeof *unset);
     sim_options_default(&h->cluster.values);
-    for (trace_option_id option = 0; option < TRACE_OPTION_COUNT; option++)
-        apply(h, &h->cluster, (trace_setting){option, .nodes = all});
+    for (trace_option_id option = 0; option < TRACE_OPTION_COUNT; option++) {
+        unset[option] = (trace_setting){option, .nodes = all};
+        h->cluster.settings[option] = &unset[option];
+    }
     for (uint32_t i = 0; i < t->header.options_n; i++) {
         const trace_option *given = &t->header.options[i];
         const trace_option_id option = option_named(given->name, strlen(given->name));
@@ -153,8 +156,12 @@ void option_history_read(option_history *h, const trace *t)
         return;
     h->is_read = true;
     read_header(h, t);
-    for (uint64_t i = 0; i < t->events_n; i++)
-        read_event(h, t, &t->events[i]);
+    /* Most runs have no such command, and then this loop is the only cost. */
+    const trace_event *e = t->events, *end = t->events + t->events_n;
+    while (e < end && !sets_options(e))
+        e++;
+    for (; e < end; e++)
+        read_event(h, t, e);
 }
 
 const option_state *option_history_at(option_history *h, const trace *t, sim_id node,

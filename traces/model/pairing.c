@@ -202,7 +202,7 @@ static void pair_batch(pairing *p, seq_list *open, batch *b)
 
 static void read_replies(pairing *p, const trace *t, const trace_event *first)
 {
-    batch b = {t, .origin = origin_of(t, first)};
+    batch b = {t, {p->spare.at, 0, p->spare.capacity}, .origin = origin_of(t, first)};
     collect_replies(p, first, &b);
     const size_t needed = b.replies.at[b.replies.n - 1];
     p->answers = sim_grow(p->answers, &p->capacity, needed, sizeof *p->answers);
@@ -219,7 +219,7 @@ static void read_replies(pairing *p, const trace *t, const trace_event *first)
         p->answers[first->seq - 1] = (uint32_t)origin->seq;
     else if (open->n)
         pair_batch(p, open, &b);
-    free(b.replies.at);
+    p->spare = b.replies;
 }
 
 /* ---- the whole ---- */
@@ -278,4 +278,5 @@ void pairing_free(pairing *p)
         free(p->open[i].at);
     free(p->open);
     free(p->answers);
+    free(p->spare.at);
 }

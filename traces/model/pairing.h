@@ -16,6 +16,7 @@ typedef struct pairing {
     /* By receiver, caller and call: the deliveries that may still get a reply, oldest first. */
     seq_list *open;
     size_t open_n;
+    seq_list spare; /* memory for the replies of a batch */
 } pairing;
 
 /* As trace_model_request() and trace_model_acknowledged(), for the send of the reply. */

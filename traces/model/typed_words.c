@@ -1,10 +1,11 @@
 /* typed_words.c - see typed_words.h. */
 #include "traces/model/typed_words.h"
+#include "sim/base/compare.h"
 #include "sim/base/word_matching.h"
 
 #include <string.h>
 
-enum { WORDS_MAX = 256, PLACES = WORDS_MAX + 8 };
+enum { WORDS_MAX = 256, LOOK_AHEAD = 32 };
 
 static size_t length_of_word(const char *text)
 {
@@ -21,8 +22,9 @@ static size_t length_of_word(const char *text)
 
 words words_of(sim_arena *arena, const char *text)
 {
-    const char **all = (const char **)sim_arena_take(arena, PLACES * sizeof *all);
-    for (int i = 0; i < PLACES; i++) {
+    const size_t places = sim_min((strlen(text) + 1) / 2, WORDS_MAX) + LOOK_AHEAD;
+    const char **all = (const char **)sim_arena_take(arena, places * sizeof *all);
+    for (size_t i = 0; i < places; i++) {
         while (*text == ' ')
             text++;
         const size_t len = *text && i < WORDS_MAX ? length_of_word(text) : 0;
