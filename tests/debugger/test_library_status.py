@@ -46,6 +46,27 @@ def test_the_debugger_shows_it_forward_and_backward(t):
     )
 
 
+@pytest.mark.slow
+def test_stepping_needs_no_rerun_for_each_event_and_shows_the_same(t):
+    engine = saying(t, "return repr(vars(self.raft)['log'])")
+    trace = traced(t, engine)
+
+    def shown_and_runs(events):
+        keys = "".join(f":goto {seq}\n:print n1\n:print n3\n" for seq in events)
+        options = "--step", "--engine", engine, "--engine-log", "calls"
+        out = t.wavetank("replay", *options, trace, stdin=keys).expect(0).out
+        lines = out.splitlines()
+        texts = [lines[i + 1] for i, line in enumerate(lines) if line.endswith(HEAD)]
+        return texts, t.read("calls").count('{"call":"hello"')
+
+    last = events_of(trace)[-1]["seq"]
+    at_first, runs_for_one = shown_and_runs([last - 20])
+    at_last, _ = shown_and_runs([last])
+    stepped, runs = shown_and_runs(range(last - 20, last + 1))
+    assert runs == runs_for_one
+    assert (stepped[:2], stepped[-2:]) == (at_first, at_last) and at_first != at_last
+
+
 def test_the_trace_is_the_same_without_it(t):
     with_it = Path(traced(t, replaced_plugin(t, "plain"))).read_text()
     engine = replaced_plugin(t, "plain", {"    .status = status,\n": ""})

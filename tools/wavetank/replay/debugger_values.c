@@ -135,7 +135,7 @@ static bool print_nodes(debugger *d, const char *argument, bool *valid)
     for (sim_id id = 0; !field && (id = sim_next(nodes, id));)
         node_details_print(d, id, detail, &d->answer);
     if (!field && detail == DETAIL_ALL)
-        library_status_print(d->trace, d->seq, nodes, &d->answer);
+        library_status_print(d->trace, d->seq, nodes, &d->statuses, &d->answer);
     return true;
 }
 

@@ -46,6 +46,7 @@ static void forget_samples(debugger *s)
         s->samples[kind] = NULL;
         s->was_sampled[kind] = false;
     }
+    library_statuses_free(&s->statuses);
 }
 
 void debugger_switch_trace(debugger *s, uint64_t seq)

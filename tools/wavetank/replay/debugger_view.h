@@ -4,6 +4,7 @@
 #include "scenarios/run/line_effects.h"
 #include "tools/wavetank/replay/debugger_outages.h"
 #include "tools/wavetank/replay/debugger_stops.h"
+#include "tools/wavetank/replay/library_status.h"
 #include "tools/wavetank/replay/sampled_state.h"
 #include "traces/export/summary_text.h"
 #include "traces/model/requests/clients.h"
@@ -43,6 +44,7 @@ typedef struct debugger {
     int focus;   /* the line of a long answer, from 1, that must be in view at first; or 0 */
     sampled_state *samples[SAMPLE_KINDS]; /* of the trace; NULL: not tried, or not possible */
     bool was_sampled[SAMPLE_KINDS];
+    library_statuses statuses;                              /* of the trace */
     uint64_t climbed_from[DEBUGGER_CLIMBS_MAX], climbed_to; /* the way of :up, for :down */
     uint32_t climbed_n;
     const char
