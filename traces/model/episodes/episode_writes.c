@@ -540,6 +540,9 @@ static void read_commit(episode_survey *s, const trace_event *e)
     for (size_t i = slots_from(w, s->before.commit + 1);
          i < w->slots_used && w->slots[i].index <= commit; i++) {
         followed_entry *entry = w->slots[i].entries;
+        /* A node that has restarted commits its whole log again. */
+        if (entry && !entry->next && entry->fate == TRACE_FATE_COMMITTED)
+            continue;
         while (entry && !has_in_log(s, e->node_id, entry))
             entry = entry->next;
         if (!entry)
