@@ -11,7 +11,11 @@
 
 #include <stdio.h>
 
-enum { PARAGRAPH_BYTES = 2048 };
+enum {
+    PARAGRAPH_BYTES = 2048,
+    /* A shrunk scenario has more only if it waits in vain, or if its messages circle. */
+    SCRIPT_EVENTS_MAX = 5000,
+};
 
 typedef struct inquiry {
     const adapter_findings *findings;
@@ -62,8 +66,11 @@ static void repeat_scripts(const adapter_findings *findings, sim_text *out)
     for (size_t i = 0; i < findings->scripts_n && !out->len; i++) {
         search_verdict verdict;
         adapter_mistake_watch(sim_engine_used());
-        search_judge(&(search_trial){.text = findings->scripts[i]}, &verdict);
-        adapter_mistake_tell(search_is_finding(verdict.result), out);
+        search_judge(
+            &(search_trial){.text = findings->scripts[i], .events_max = SCRIPT_EVENTS_MAX},
+            &verdict);
+        const bool was_stopped = verdict.result == VERDICT_INVALID && verdict.events;
+        adapter_mistake_tell(was_stopped || search_is_finding(verdict.result), out);
     }
     outside_reuse(false);
 }
@@ -91,7 +98,8 @@ static bool inquire_in_worker(inquiry *q)
     pool_loss loss = {0};
     pool_describe_calls("checking", "the adapter");
     if (!cmd_interrupted)
-        pool_call((pool_function){inquire, q, sizeof *q, .limit_s = q->findings->limit_s},
+        pool_call((pool_function){inquire, q, sizeof *q, .limit_s = q->findings->limit_s,
+                                  .loads = true},
                   &loss);
     pool_describe_calls(NULL, NULL);
     sim_text_free(&loss.output);

@@ -112,6 +112,8 @@ bool earlier_file_still_fails(const campaign *c, const earlier_file_trial *trial
         return false;
     if (verdict->result == VERDICT_CRASH) /* it may take the trace with it */
         return true;
+    if (!trial->guilty_rule) /* its title names no step that could be wrong */
+        return true;
     search_verdict traced;
     trial->judge(&(search_trial){.text = flat->at, .bugs = c->bugs, .finds_guilty_step = true},
                  &traced);
