@@ -13,7 +13,8 @@ from invented_logs import OUT, imported
 NOMAD = "hashicorp-nomad-1.11"
 STAMP = re.compile(r"\d\d:\d\d:[\d.]+")
 KNOWN_CUTS = {
-    "nuraft-3.0": [Cut("s2.log", "start", 60), Cut("s1.log", "width", 100)],
+    "nuraft-3.0": [Cut("s2.log", "start", 60), *(Cut("s1.log", "width", w) for w in (100, 104))],
+    "hashicorp-consul-1.7": [Cut("s3.log", "width", 153)],
     NOMAD: [Cut("s2.log", "start", 33)],
     "hashicorp-vault-2.0": [Cut("s2.log", "width", 120), Cut("s1.log", "width", 370)],
     "etcd-3.6": [Cut("s3.log", "width", 200)],

@@ -99,7 +99,7 @@ static void compare_line(const log_import *import, const stamped_line *line,
             continue;
         /* Of two files with equal lines, only a cut one is the copy. */
         const bool is_shorter = *rest != '\0';
-        if (!is_shorter && import->files[other->file].has_cut_lines)
+        if (!is_shorter && import->files[other->file].cut_line)
             continue;
         own->has_shorter_line |= is_shorter;
         own->exact_lines += !line->fact->stamp.whole_seconds;
@@ -123,7 +123,7 @@ void log_mark_cut_copies(log_import *import)
     }
     for (uint32_t i = 0; i < files_n; i++) {
         const evidence *e = &files[i];
-        const bool is_cut = e->has_shorter_line || import->files[i].has_cut_lines;
+        const bool is_cut = e->has_shorter_line || import->files[i].cut_line;
         import->files[i].is_copy =
             is_cut && e->original && 2 * e->own_lines <= e->exact_lines &&
             e->first_us >= e->original->first_us && e->last_us <= e->original->last_us;

@@ -152,6 +152,7 @@ void log_keep_fact(log_import *import, log_fact fact)
     fact.quote = m->common.quote;
     fact.part = m->common.part;
     fact.line = log_current_file(import)->lines;
+    fact.cut_line = log_current_file(import)->cut_line;
     fact.cluster = m->cluster;
     fact.group = group_of_line(import, fact.format);
     fact.order = ++m->order;

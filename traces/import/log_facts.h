@@ -26,6 +26,7 @@ typedef struct log_fact {
     log_stamp stamp; /* complete and in UTC after log_repair() */
     int64_t at_us;   /* the corrected time */
     uint64_t term, line;
+    uint64_t cut_line;         /* as in its file, when it was read */
     uint64_t order;            /* of reading; after log_order_histories(), within its server */
     uint64_t nearby_term;      /* the server's latest stated term, or else its next one */
     uint64_t next_term;        /* its next stated term, from this fact on; UINT64_MAX: none */
@@ -84,7 +85,7 @@ typedef struct log_file {
     bool has_own_stamps; /* not only a collector's */
     bool goes_back;      /* in time, within one stream */
     bool is_copy;        /* other files have all its lines */
-    bool has_cut_lines;  /* see cut_lines.h, or JSON records that do not end */
+    uint64_t cut_line;   /* the latest that is cut (cut_lines.h) or is JSON without an end */
     bool has_json;       /* some of its facts come from JSON records */
 } log_file;
 

@@ -340,6 +340,8 @@ static void complete_leader_terms(log_facts history)
 {
     const log_fact *campaign = NULL; /* or a victory or a FACT_TERM, which also give its term */
     for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        if (campaign && campaign->part == fact->part && fact->cut_line > campaign->line)
+            campaign = NULL; /* the line that was cut may have begun another */
         if (fact->kind == FACT_LEADER && !fact->has_term && campaign && campaign->has_term &&
             fact->at_us - campaign->at_us <= CAMPAIGN_US_MAX) {
             fact->has_term = true;

@@ -15,8 +15,8 @@ typedef struct log_line {
     log_span more;  /* the further lines of a JSON record's message */
     log_span host, program, process;
     log_span outer_time, json_time, json_level;
-    bool is_json;             /* the server's own line is a JSON record with a message */
-    bool is_cut_json;         /* a JSON record that does not end */
+    bool is_json;     /* the server's own line is a JSON record with a message */
+    bool is_cut_json; /* a JSON record that does not end */
     /* A JSON record without a known field for its message, or a text around other lines. */
     bool is_in_unknown_envelope, follows_unknown_envelope;
     const char *server_field; /* see log_options */

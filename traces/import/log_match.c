@@ -218,7 +218,9 @@ static bool apply_format(log_import *import, uint8_t number)
     const bool is_early = !m->has_raft_facts; /* no format has found a Raft fact yet */
     /* A pattern would read only half of such a record. A user's format may need no message. */
     if (m->line.is_cut_json || (m->line.is_in_unknown_envelope && format->built_in)) {
-        import->files[import->result.files_n - 1].has_cut_lines |= m->line.is_cut_json;
+        log_file *file = &import->files[import->result.files_n - 1];
+        if (m->line.is_cut_json)
+            file->cut_line = file->lines;
         count_not_understood(import, state);
         return true;
     }

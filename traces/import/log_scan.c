@@ -16,11 +16,11 @@ enum { CHUNK_BYTES = 128 << 10 };
 typedef struct scanner {
     log_import *import;
     log_file *file;
-    sim_text begun;       /* a line that continues in the next chunk */
-    size_t begun_bytes;   /* including those that were too many to keep */
-    char line_end;        /* '\n' or '\r'; 0 until the first chunk has shown which */
-    size_t cut_width;     /* see cut_lines.h; the first chunk shows it */
-    bool follows_cut;     /* the previous line has that width */
+    sim_text begun;     /* a line that continues in the next chunk */
+    size_t begun_bytes; /* including those that were too many to keep */
+    char line_end;      /* '\n' or '\r'; 0 until the first chunk has shown which */
+    size_t cut_width;   /* see cut_lines.h; the first chunk shows it */
+    bool follows_cut;   /* the previous line has that width */
     bool cut_reported;
     bool optional;        /* see log_source */
     bool may_be_binary;   /* a chunk with some of the current line has bytes that text lacks */
@@ -93,7 +93,8 @@ static bool take_line(scanner *s, log_span line)
                  "and what goes on in the next line, are left out.",
                  s->file->name, s->cut_width);
     s->cut_reported |= s->follows_cut;
-    s->file->has_cut_lines |= s->follows_cut;
+    if (s->follows_cut)
+        s->file->cut_line = s->file->lines;
     if (is_rest)
         return true;
     if (s->follows_cut)
