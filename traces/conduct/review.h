@@ -206,7 +206,7 @@ typedef struct message_facts {
 
 typedef struct review {
     const trace *t;
-    trace_model *model;     /* just before the event that is being judged */
+    trace_model *model;      /* just before the event that is being judged */
     const trace_node *nodes; /* the model's */
     uint32_t nodes_n;
     const trace_event *end; /* follows the last event that is judged */
@@ -216,7 +216,7 @@ typedef struct review {
     server *servers;            /* by id */
     message_facts *messages;
     uint32_t readers[SIM_EVENT_COUNT]; /* a bit for each subject that reads this kind */
-    uint64_t highest_term; /* that any server has been in */
+    uint64_t highest_term;             /* that any server has been in */
     /* One PreVote proves that for all, also for one that has waited for its sender's disk. */
     bool pre_votes_name_next_term;
     uint64_t committed; /* the highest index that any server has committed */
