@@ -66,7 +66,7 @@ def report_of(t, scenario, *options):
 
 def test_the_manual_and_these_tests_have_every_rule():
     page = Path(ROOT, "docs/reference/rules.md").read_text("utf-8")
-    manual = page.partition("[thesis_rules.h]")[2]
+    manual = page.partition("[thesis_rules.h]")[2].partition("\n## ")[0]
     tested = {row[-2] for row in (PLANTED | REAL).values()} | set(PRE_VOTES)
     assert set(re.findall(r"`(\w+)`", manual)) == tested == set(RULES)
 
