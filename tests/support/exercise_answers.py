@@ -44,6 +44,7 @@ RIGHT = {
         "heal n1; advance 1s",
         'heal n1 <-> n2; heal n1 <-> n3; heartbeat n2; settle',
         "heal; converge; elect n1",
+        "heal; crash n1; restart n1; converge",
     ],
     7: [
         "elect n1; converge",
@@ -108,7 +109,12 @@ WRONG = {
         "heal; elect n3; converge; cut n1 -> n2",
         "heal; converge; hold n1 <-> n3",
     ],
-    7: ["timeout n3; settle", "timeout n2", "isolate n1; timeout n2; settle"],
+    7: [
+        "timeout n3; settle",
+        "timeout n2",
+        "isolate n1; timeout n2; settle",
+        "isolate n1; elect n2; remove n1; converge",
+    ],
     8: [
         "elect n2; converge",
         'elect n2; propose n2 "add 1"; settle',

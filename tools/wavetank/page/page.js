@@ -725,7 +725,7 @@ function listen() {
 
 // ---- the address: a scenario of the menu, a draft, or a link ------------------------------------
 
-const BROKEN_LINK = 'this link is incomplete; ask for it again, or choose a scenario from the menu';
+const BROKEN_LINK = 'this link is incomplete or damaged; ask for it again, or choose a scenario from the menu';
 const OTHER_FILE = 'this link is incomplete, or for a run that another HTML file holds; ask its sender for that file';
 
 // The address bar follows the text, so a reload keeps it even without storage.
@@ -765,6 +765,7 @@ async function share() {
 async function withSettings(text, query) {
     const [seed, bugs, options] = ['seed', 'bugs', 'options'].map(name => query.get(name) ?? '');
     if (!module || !(seed || bugs || options)) return text;
+    if (/\D/.test(seed)) return null;
     const own = ownWorker();
     own.postMessage({ settings: { text, seed, bugs, options } });
     const { whole } = await new Promise(resolve => (own.onmessage = ({ data }) => data.words || resolve(data)));
