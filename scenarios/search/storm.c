@@ -42,7 +42,8 @@ static bool is_watched_wait(const char *line)
 void search_storm_write_cut(const char *text, search_storm_cut cut, sim_text *out)
 {
     const char *line = text;
-    for (uint32_t waits = is_watched_wait(line); waits < cut.wait; waits += is_watched_wait(line)) {
+    for (uint32_t waits = is_watched_wait(line); waits < cut.wait;
+         waits += is_watched_wait(line)) {
         assert(*line);
         line = strchr(line, '\n') + 1;
     }

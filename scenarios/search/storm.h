@@ -1,9 +1,10 @@
 /* storm.h - ends a random run whose messages circle while time runs.
  *
- * Each heartbeat can start such a circle once more, so a wait of a few seconds would take all of
- * its `advance_limit`.  A "storm" is a quarter of a second with far more steps than a cluster
- * needs.  The run stops at the first one, and tries whether a `settle` ends.  If it does, the seed
- * is played again without this watch, so a storm alone changes no result.  Otherwise
+ * Each heartbeat can start such a circle once more, so a wait of a few seconds would take all
+ * of its `advance_limit`.  A "storm" is a quarter of a second with far more steps than a
+ * cluster needs.  The run stops at the first one, and tries whether a `settle` ends.  If it
+ * does, the seed is played again without this watch, so a storm alone changes no result.
+ * Otherwise
  *
  *     await probe ok within 5s      becomes      advance 731ms
  *     expect probe ok                            settle
@@ -40,12 +41,13 @@ static inline bool search_storm_watch(search_storm *storm, const sim *t)
         storm->window_began = sim_now(t);
         storm->steps_before = sim_steps(t);
     }
-    storm->has_risen |= storm->steps_max && sim_steps(t) - storm->steps_before > storm->steps_max;
+    storm->has_risen |=
+        storm->steps_max && sim_steps(t) - storm->steps_before > storm->steps_max;
     return storm->has_risen;
 }
 
-/* Plays the rest of the present instant and a `settle`, and returns whether healthy nodes answer
- * each other without end.  Afterwards the cluster may only be freed. */
+/* Plays the rest of the present instant and a `settle`, and returns whether healthy nodes
+ * answer each other without end.  Afterwards the cluster may only be freed. */
 bool search_storm_is_circle(sim *cluster);
 
 /* Where a storm has stopped a run. */

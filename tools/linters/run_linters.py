@@ -32,6 +32,7 @@ C_FLAGS = ["-I.", "-D_GNU_SOURCE", '-DGOLDEN=""', '-DSCENARIOS=""', "-Wall", "-W
            "-Wno-missing-field-initializers"]
 # A Go file is checked with the first of these build tags that includes it.
 GO_TAGS = ("", "wavetank_library", "wavetank_goroutines", "wavetank_goroutines,faketime")
+GO_BUILDS = (*(("", tags) for tags in GO_TAGS), ("darwin", ""))  # "" is this system
 OVERLAY_VET = Path(__file__).resolve().with_name("overlay_vet")
 # All crates get the same settings, so that they share what is compiled. The adapter of openraft
 # needs the flag, and its reproductions turn the assertions off.
@@ -81,20 +82,23 @@ def rust_checks(path: str) -> Iterator[Check]:
 
 
 @functools.cache
-def go_files_left_out(folder: Path, tags: str) -> list[str]:
+def go_files_left_out(folder: Path, system: str, tags: str) -> list[str]:
     """The files that `go vet` would pass over in silence."""
     if not shutil.which("go"):
         return []
-    command = ["go", "list", "-e", "-find", f"-tags={tags}", "-f", '{{join .IgnoredGoFiles " "}}']
+    command = ["env", f"GOOS={system}", "go", "list", "-e", "-find", f"-tags={tags}",
+               "-f", '{{join .IgnoredGoFiles " "}}']
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
     return done.stdout.split()
 
 
 def go_vet(path: Path) -> Check:
-    tags = next((t for t in GO_TAGS if path.name not in go_files_left_out(path.parent, t)), None)
-    if tags is None:
+    builds = (b for b in GO_BUILDS if path.name not in go_files_left_out(path.parent, *b))
+    build = next(builds, None)
+    if build is None:
         return Check(["go", "vet", str(path)], impossible=f"no known build tags include {path}")
-    command = ["go", "vet"]
+    system, tags = build
+    command = ["env", f"GOOS={system}", "go", "vet"] if system else ["go", "vet"]
     if "wavetank_goroutines" in tags:
         command = ["go", "run", "-C", str(OVERLAY_VET), ".", str(path.parent.resolve())]
     return Check([*command, f"-tags={tags}", "."], path.parent,

@@ -57,6 +57,7 @@ bool lang_states_are_equal(lang_run *r, sim_id a, sim_id b)
         return true;
     if (sim_app_size(r->t, a) != sim_app_size(r->t, b))
         return false;
-    /* States with different hashes can have one text, as a queue does not show what has left it. */
+    /* States with different hashes can have one text, as a queue does not show what has left
+     * it. */
     return shown_state_of(r, a)->text_hash == shown_state_of(r, b)->text_hash;
 }

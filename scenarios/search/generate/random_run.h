@@ -56,15 +56,15 @@ typedef struct search_run {
     bool learners; /* the other nodes are learners, not spares */
     /* For each row of the table of options, which of its values counting from 1, or 0. */
     uint8_t options[SEARCH_OPTIONS_MAX];
-    uint32_t modes;        /* a bit for each mode of the engine */
-    bool keeps_unsynced;   /* it has the option keep_unsynced */
-    sim_toggle power_loss; /* that option */
-    bool endless;          /* a command passed its limit of events */
-    bool needs_more_time;  /* a probe did, so the run is played again with longer waits */
+    uint32_t modes;          /* a bit for each mode of the engine */
+    bool keeps_unsynced;     /* it has the option keep_unsynced */
+    sim_toggle power_loss;   /* that option */
+    bool endless;            /* a command passed its limit of events */
+    bool needs_more_time;    /* a probe did, so the run is played again with longer waits */
     bool had_harmless_storm; /* so it is played again without that watch (storm.h) */
     bool was_repeated;       /* for the sake of longer waits */
-    bool is_unproven;      /* it has an unsafe step, and a last probe that may time out */
-    search_storm_cut cut;  /* of its drill, or of its last move */
+    bool is_unproven;        /* it has an unsafe step, and a last probe that may time out */
+    search_storm_cut cut;    /* of its drill, or of its last move */
     step_remarks remarks;
     run_caveats caveats;
     search_drill drill; /* it stands in the place of the moves */
