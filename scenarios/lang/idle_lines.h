@@ -51,6 +51,8 @@ typedef struct scenario_other_runs {
     uint64_t first_seed, seeds_n; /* for the other combinations; none: the run's own seed */
 } scenario_other_runs;
 
+bool scenario_fails_at_idle_lines(const scenario *s);
+
 scenario_idle_keys scenario_idle_keys_of(const scenario_outcome *outcome);
 void scenario_idle_keys_intersect(scenario_idle_keys *keys, const scenario_idle_keys *other);
 

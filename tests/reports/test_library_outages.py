@@ -42,7 +42,8 @@ def test_a_guilty_step_is_no_legal_difference(t):
 
 
 def test_a_finding_is_no_legal_difference_but_the_same_lines_may_be_one(t):
-    path = write(t, f"{BOTH_REMOVED}; {CATCH_UP}")
+    lines = BOTH_REMOVED.replace("elect", "tolerant; elect")  # the built-in Raft refuses the last
+    path = write(t, f"{lines}; {CATCH_UP}")
     t.wavetank("run", *engine("last_voter"), path).expect(1, out=POINTER, not_out=SUSPICION)
     t.wavetank("shrink", *engine("last_voter"), path).expect(1)
     result = t.wavetank("run", *engine("last_voter"), "found/x-shrunk.scenario")

@@ -9,6 +9,11 @@ static bool has_key(const scenario_idle_keys *keys, uint32_t key)
     return false;
 }
 
+bool scenario_fails_at_idle_lines(const scenario *s)
+{
+    return lang_is_strict(s);
+}
+
 scenario_idle_keys scenario_idle_keys_of(const scenario_outcome *outcome)
 {
     scenario_idle_keys keys = {0};
