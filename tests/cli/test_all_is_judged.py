@@ -16,6 +16,7 @@ MINE = "python3 mine/main.py"
 CHOOSE_WHAT_IS_JUDGED = [
     *("--seed", "--seeds", "--engine", "--against", "--golden", "--shard", "--drops", "--crashes"),
     *("--since", "--until", "--group", "--format", "--scenarios", "--into", "--map"),
+    "--server-field",
 ]
 
 

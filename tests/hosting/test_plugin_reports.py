@@ -119,7 +119,8 @@ def test_endless_elections_are_folded(t):
 
 @pytest.mark.slow
 def test_a_long_diagram_loses_its_middle(t):
-    script = "cluster 3\nelect n1\n" + 'propose n1 "add 1"\nsettle\n' * 60 + "expect n1 commit 0\n"
+    writes = 'propose n1 "add 1"\nsettle\n' * 60
+    script = f'cluster 3\nfigure "Every message"\nelect n1\n{writes}expect n1 commit 0\n'
     text = report(t, "native", script, 1, "--mermaid")
     diagram = text.split("```mermaid")[1].split("```")[0]
     check(len(diagram) < 13000 and "arrows and notes are left out" in diagram, diagram)

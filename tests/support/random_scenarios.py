@@ -287,13 +287,13 @@ def with_reactions(seed: int, engine: str = "native") -> Scenario:
     dice = Dice(seed, engine)
     run = dice.set_up("snapshot_every 4")
     run.add("preset elected n1" * (dice.random() < 0.8))
-    ends = []
+    begun = []
     for table in dice.sample([REACTIONS, REACTIONS, SAFE_FAULTS], dice.randint(2, 3)):
         begin, end = dice.step(table)
-        run.faults.append(Fault(run.add(begin)))
+        lines = run.add(begin)
         run.add(f'propose leader "add 1"; advance {dice.choice([10, 90, 400])}ms')
-        ends += [end] * (dice.random() < 0.4)
-    run.add("; ".join(ends))
+        begun.append((lines, end if dice.random() < 0.4 else ""))
+    run.faults = [Fault(lines, run.add(end)) for lines, end in begun]
     goal = dice.choice(["it ok", "all applied at least 4", "leader other than n1"])
     run.add(f'request ada "add 1" as it; await {goal} within 500ms')
     return run

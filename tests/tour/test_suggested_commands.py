@@ -116,18 +116,17 @@ def test_the_server_options_of_import(t):
     won = UNNAMED.format(2, "election won: term=4 tally=2")
     mixed = "".join(UNNAMED.format(0, address.format(i)) for i in (1, 2)) + won
     for name in NAMES:
-        for folder, logs in (
-            (f"{name} 1", {"x.log": timeout, "y.log": follows}),
-            (f"{name} 2", {"x.log": mixed}),
-        ):
-            for file, text in logs.items():
-                t.write(f"{folder}/{file}", text)
-            result = t.wavetank("import", "--json", "--", folder).expect(0)
-            (option,) = suggestions(
-                r"--server .*", "\n".join(json.loads(result.out)["warnings"]), 1
-            )
+        apart, together = f"{name} 1", f"{name} 2"
+        t.write(f"{apart}/x.log", timeout)
+        t.write(f"{apart}/y.log", follows)
+        t.write(f"{together}/x.log", mixed)
+        warnings = json.loads(t.wavetank("import", "--json", "--", apart).expect(0).out)["warnings"]
+        refusal = t.wavetank("import", "--", together).expect(2).err
+        for folder, text, code in ((apart, "\n".join(warnings), 0), (together, refusal, 2)):
+            (option,) = suggestions(r"--server .*", text, 1)
             for columns in (None, "40"):
-                out = t.wavetank("import", "--", folder, env={"COLUMNS": columns}).expect(0).out
+                shown = t.wavetank("import", "--", folder, env={"COLUMNS": columns}).expect(code)
+                out = shown.out + shown.err
                 check(option.split(" ", 1)[1] + "\n" in out, f"{option} is not whole in:\n{out}")
             done = paste(t, f'wavetank import {option} -- "$LOGS"', LOGS=folder)
             done.expect(0, out="\n  NAME", not_out="--server")
