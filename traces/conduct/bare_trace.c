@@ -218,8 +218,8 @@ static const sim_event_data *bare_values(trace *t, const sim_event *e)
         const trace_envelope *m = trace_find_envelope(t, as->message.id);
         assert(m);
         as->message.message = &m->head;
-        as->message.ignored = blank(as->message.ignored);
-        as->message.why = blank(as->message.why);
+        as->message.ignored = e->kind == SIM_EVENT_DELIVER ? blank(as->message.ignored) : NULL;
+        as->message.why = e->kind == SIM_EVENT_SEND ? blank(as->message.why) : NULL;
         as->message.rule = 0; /* thinning renumbers the events */
         if (e->kind == SIM_EVENT_DUPLICATE)
             trace_add_envelope(t, as->message.copy, m);

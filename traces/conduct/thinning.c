@@ -36,9 +36,9 @@ static uint64_t kind_of(const trace_event *e)
              trace_disk_op(e));
     if (sim_event_is_message(e->kind)) {
         const trace_envelope *m = trace_envelope_of(e);
+        const bool is_forged = e->kind == SIM_EVENT_SEND && e->as->message.forged;
         SIM_FOLD(&kind, m->head.from, m->head.to, m->head.type, m->answer, m->head.term,
-                 trace_fields_of(m).entries_n != 0, e->as->message.forged,
-                 e->as->message.scripted);
+                 trace_fields_of(m).entries_n != 0, is_forged, e->as->message.scripted);
     } else if (e->kind == SIM_EVENT_DISK) {
         SIM_FOLD(&kind, e->as->disk.hard_state, e->as->disk.snapshot.index != 0,
                  e->as->disk.truncate != 0, e->as->disk.n != 0);
