@@ -24,12 +24,16 @@ static bool is_remarked(uint64_t seed, bool is_core)
     return seed <= REMARKED_FIRST || sim_hash_final(seed ^ REMARKED_SALT) % one_in == 0;
 }
 
-static sim_verb verb_of(search_verb verb)
+/* The command without its arguments.  Looking up its verb costs as much as a small move. */
+static const sim_event_data *bare_command(search_verb verb)
 {
-    static sim_verb named[MOVE_COUNT]; /* looking it up costs as much as a small move */
-    if (!named[verb])
-        named[verb] = sim_verb_named(search_verbs[verb].text);
-    return named[verb];
+    static sim_event_data commands[MOVE_COUNT];
+    sim_event_data *as = &commands[verb];
+    if (!as->command.head.text) {
+        as->command.head.text = search_verbs[verb].text;
+        as->command.verb_id = sim_verb_named(as->command.head.text);
+    }
+    return as;
 }
 
 /* As in a trace of an early release, a command has only its text, from which the model reads
@@ -37,15 +41,15 @@ static sim_verb verb_of(search_verb verb)
 static void emit_command(void *self, sim *t, const search_move *move)
 {
     search_random_watch *watch = self;
-    sim_event_data as = {.command.head.text = search_verbs[move->verb].text};
-    if (bare_trace_is_routine_verb(verb_of(move->verb))) {
-        as.command.verb_id = verb_of(move->verb);
-    } else {
-        sim_text_clear(&watch->line);
-        search_move_write(move, watch->config, &watch->line);
-        watch->line.at[strcspn(watch->line.at, "\n")] = '\0';
-        as.command.head.text = watch->line.at;
+    const sim_event_data *bare = bare_command(move->verb);
+    if (bare_trace_is_routine_verb(bare->command.verb_id)) {
+        sim_script_event(t, 0, SIM_EVENT_COMMAND, bare);
+        return;
     }
+    sim_text_clear(&watch->line);
+    search_move_write(move, watch->config, &watch->line);
+    watch->line.at[strcspn(watch->line.at, "\n")] = '\0';
+    sim_event_data as = {.command.head.text = watch->line.at};
     if (move->verb == MOVE_SET_TIMEOUT)
         as.command.options = strstr(watch->line.at, " with ") + strlen(" with ");
     sim_script_event(t, 0, SIM_EVENT_COMMAND, &as);

@@ -110,7 +110,8 @@ static void take_field(void *self, const sim_field *field)
 
 static bare_message *add_message(trace *t, uint64_t id)
 {
-    bare_message *added = sim_arena_take(&t->arena, sizeof *added);
+    static const bare_message empty; /* copying it is faster than clearing one */
+    bare_message *added = copy(t, &empty, sizeof empty);
     added->envelope.fields = &added->fields;
     added->envelope.send = t->events_n;
     trace_add_envelope(t, id, &added->envelope);
@@ -280,17 +281,25 @@ static void add_event(trace *t, const sim_event *e)
             delta->term = 0;
         delta->config_text = "";
     }
-    *trace_new_event(t) = (trace_event){seq,
-                                        e->at,
-                                        cause,
-                                        e->section,
-                                        e->line,
-                                        e->kind,
-                                        t->names[e->node],
+    /* With every member named, the compiler need not clear the event first. */
+    *trace_new_event(t) = (trace_event){.seq = seq,
+                                        .at_us = e->at,
+                                        .cause = cause,
+                                        .section = e->section,
+                                        .line = e->line,
+                                        .kind = e->kind,
+                                        .node = t->names[e->node],
+                                        .values = NULL,
+                                        .values_n = 0,
+                                        .state = NULL,
+                                        .state_n = 0,
                                         .file_line = file_line,
                                         .node_id = e->node,
+                                        .unknown = 0,
                                         .as = as,
-                                        .delta = delta ? delta : &unchanged};
+                                        .delta = delta ? delta : &unchanged,
+                                        .origin = NULL,
+                                        .library = NULL};
 }
 
 trace *bare_trace_new(const trace_header *header)
