@@ -24,7 +24,7 @@ Json = dict[str, Any]
 class Client:
     """The editor's side of one session."""
 
-    def __init__(self, server: "subprocess.Popen[bytes]") -> None:
+    def __init__(self, server: subprocess.Popen[bytes]) -> None:
         assert server.stdin and server.stdout
         self.input, self.output = server.stdin, server.stdout
         self.diagnostics: list[Json] = []

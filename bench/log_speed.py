@@ -77,7 +77,7 @@ def compare(program: str, folder: Path, style: str, size: int, rounds: int) -> b
     ours = [program, "import", "--json", str(log), "--out", str(folder / "big.trace.jsonl")]
     runs = [(grep, "C"), (grep, "C.UTF-8"), (ours, "C")]
     samples = [[measure(*run, output) for run in runs] for _ in range(rounds)]
-    in_c, in_utf8, seconds = (statistics.median(x) for x in zip(*samples))
+    in_c, in_utf8, seconds = (statistics.median(x) for x in zip(*samples, strict=False))
     found = len(json.loads(output.read_bytes())["leaderships"])
     print(
         f"{style}: import {seconds:.2f} s, {found} of {elections} elections; "

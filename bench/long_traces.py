@@ -68,7 +68,7 @@ def write_recordings(trace: str) -> None:
     }
     with ExitStack() as stack, open(trace, encoding="utf-8") as lines:
         files = {}
-        for server, part in zip(SERVERS, PARTS):
+        for server, part in zip(SERVERS, PARTS, strict=False):
             files[server] = stack.enter_context(open(part, "w", encoding="utf-8"))
             header = {"format": "wavetank-trace/1", "node": server, "nodes": SERVERS}
             print(json.dumps(header), file=files[server])
@@ -152,10 +152,12 @@ def main() -> None:
                 "cluster 3\nelect n1\n" + commands, "utf-8"
             )
         for _ in range(options.rounds):
-            for row in zip(*(figures(program, events, lengths) for program in options.programs)):
+            columns = (figures(program, events, lengths) for program in options.programs)
+            for row in zip(*columns, strict=True):
                 results.setdefault(row[0][0], []).append([figure for _, figure in row])
     for label, rounds in results.items():
-        print(f"{label:50}", *(f"{statistics.median(column):10.2f}" for column in zip(*rounds)))
+        medians = map(statistics.median, zip(*rounds, strict=True))
+        print(f"{label:50}", *(f"{median:10.2f}" for median in medians))
     # Microseconds and bytes for one event are seconds and megabytes for a million.
     seconds, megabytes = (
         rounded(statistics.median(row[0] for row in results[label]))

@@ -24,7 +24,7 @@ import json
 import re
 import sys
 from collections.abc import Iterable, Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -86,7 +86,7 @@ def library_bugs(name: str, soak: Result) -> list[str]:
 def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
     """Replaces each value for which there is a newer one, and yields what it has done."""
     for result in (result for result in results if not result.objection):
-        date = f"{datetime.fromtimestamp(result.started, timezone.utc):%Y-%m-%d %H:%M:%S.%f} UTC"
+        date = f"{datetime.fromtimestamp(result.started, UTC):%Y-%m-%d %H:%M:%S.%f} UTC"
         for new in result.figures:
             name, value, sample = new["name"], new["value"], new["sample"]
             old, left_out = figures.get(name), f"{name}: {value} is left out, because"
@@ -137,7 +137,7 @@ def table(old: str, group: str, figures: Figures) -> str:
 def total(group: str, figures: Figures) -> str:
     """The sum of scores such as "1 of 4"."""
     scores = [figures[x]["value"].split(" of ") for x in figures if x.startswith(f"{group}.")]
-    return " of ".join(str(sum(map(int, column))) for column in zip(*scores))
+    return " of ".join(str(sum(map(int, column))) for column in zip(*scores, strict=False))
 
 
 def paragraph(old: str, names: list[str], figures: Figures) -> str:

@@ -8,6 +8,7 @@ one last. Each figure is the median of the rounds, for a terminal of 200x50.  It
 
 import argparse
 import fcntl
+import itertools
 import os
 import pty
 import statistics
@@ -57,7 +58,7 @@ def figures(program: str, name: str) -> Iterator[tuple[str, float]]:
     os.kill(pid, 9)
     peak_kib = os.wait4(pid, 0)[2].ru_maxrss
     os.close(terminal)
-    of_keys = [after - before for before, after in zip(times, times[1:])]
+    of_keys = [after - before for before, after in itertools.pairwise(times)]
     yield f"{name}: opening, ms", times[0]
     yield f"{name}: peak memory, MiB", peak_kib / 1024
     yield f"{name}: median key, ms", statistics.median(of_keys)
@@ -84,10 +85,12 @@ def main() -> None:
             with open(f"out/json/{name}.trace.jsonl", "rb") as lines:
                 print(f"{name}: {sum(1 for _ in lines) - 2} events")
             for _ in range(options.rounds):
-                for row in zip(*(list(figures(program, name)) for program in options.programs)):
+                columns = (list(figures(program, name)) for program in options.programs)
+                for row in zip(*columns, strict=True):
                     results.setdefault(row[0][0], []).append([figure for _, figure in row])
     for label, rounds in results.items():
-        print(f"{label:32}", *(f"{statistics.median(column):10.1f}" for column in zip(*rounds)))
+        medians = map(statistics.median, zip(*rounds, strict=True))
+        print(f"{label:32}", *(f"{median:10.1f}" for median in medians))
 
 
 if __name__ == "__main__":

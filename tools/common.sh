@@ -5,17 +5,14 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 SCRIPT=$(cd "$(dirname "$0")" && pwd)/${0##*/}
 cd "$ROOT"
 export DEBIAN_FRONTEND=noninteractive
+export PATH=/usr/lib/llvm-22/bin:$PATH # Debian's default clang is too old for C23
 
 LIBRARY_PACKAGES=(libcmark-dev libedit-dev libjansson-dev libpcre2-dev libyaml-dev zlib1g-dev)
 REQUIRED_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config "${LIBRARY_PACKAGES[@]}")
-TEST_PACKAGES=(check g++ gdb git junit4 make perl python3 python3-junitparser python3-myst-parser
-    python3-pandas python3-pytest python3-pytest-cov python3-pytest-timeout python3-pytest-xdist
-    python3-sphinx tmux)
-PAGE_PACKAGES=(clang lld wasi-libc libclang-rt-dev-wasm32)
+TEST_PACKAGES=(check g++ gdb git junit4 make perl tmux)
+PAGE_PACKAGES=(clang-22 lld-22 wasi-libc libclang-rt-22-dev-wasm32)
 DRAW_PACKAGES=(librsvg2-bin plantuml default-jre-headless fontconfig fonts-dejavu-core)
-SITE_PACKAGES=(python3-sphinx python3-myst-parser furo)
-LINT_PACKAGES=(git python3 python3-venv clang-format clang-tidy shellcheck check libraft-dev
-    "${LIBRARY_PACKAGES[@]}")
+LINT_PACKAGES=(git clang-format-22 clang-tidy-22 shellcheck check libraft-dev "${LIBRARY_PACKAGES[@]}")
 
 # The comment at the head of a script is its help.
 case " $* " in *' --help '* | *' -h '*)
@@ -106,6 +103,20 @@ need_if_possible() {
     echo "Continuing without: $(missing_packages "$@")"
 }
 
+# need_python_packages [FOLDER REQUIREMENTS] : installs them into a virtual environment, unless it has
+# them, and puts that first in PATH.  The default has those of the tests and the site.
+need_python_packages() {
+    local folder=${1-build-python} requirements=${2-tests/requirements.txt}
+    if ! cmp -s "$requirements" "$folder/requirements.txt"; then
+        say "Installing $requirements into $folder"
+        python3 -m venv --clear "$folder" || return
+        again "$folder/bin/pip" install -q --disable-pip-version-check -r "$requirements" || return
+        cp "$requirements" "$folder/"
+        [ $# -gt 0 ] || touch -c "$ROOT/meson.build" # existing build folders look for pytest again
+    fi
+    export PATH=$ROOT/$folder/bin:$PATH
+}
+
 # missing_packages PACKAGE… : prints those that are not installed, in one line.
 missing_packages() {
     local package missing=''
@@ -177,9 +188,7 @@ configure_tests() {
 with_sanitizers() {
     export ASAN_OPTIONS=detect_leaks=1:abort_on_error=0:exitcode=99:handle_sigill=1:handle_sigtrap=1
     export UBSAN_OPTIONS=halt_on_error=1:print_stacktrace=1:exitcode=99
-    local pattern=-ftrivial-auto-var-init=pattern # gcc has it from version 12 on
-    ${CC:-cc} $pattern -fsyntax-only -x c /dev/null 2>/dev/null || pattern=
-    CFLAGS="-fsanitize-undefined-trap-on-error $pattern ${CFLAGS-}" "$@" \
+    CFLAGS="-fsanitize-trap=undefined -ftrivial-auto-var-init=pattern ${CFLAGS-}" "$@" \
         -Dwerror=false -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=g
 }
 

@@ -24,7 +24,7 @@ import tempfile
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any
 
 from edited_library import ROOT, BenchmarkError, digest
 
@@ -146,7 +146,7 @@ class Progress:
     causes: dict[int, str]  # by the seed of each example
 
     @staticmethod
-    def of(folder: Path) -> "Progress":
+    def of(folder: Path) -> Progress:
         path = folder / "shard-1-of-1.json"
         if not path.exists():
             return Progress(0, {})
@@ -305,7 +305,7 @@ def accusing_scenarios(report: dict[str, Any]) -> Iterator[Path]:
 
 
 def argument_parser(
-    description: Optional[str], runs: Mapping[str, int], names: str = "measure only these, and anew"
+    description: str | None, runs: Mapping[str, int], names: str = "measure only these, and anew"
 ) -> argparse.ArgumentParser:
     """The options that the benchmarks share.  `runs` has the default for each library."""
     parser = argparse.ArgumentParser(

@@ -13,7 +13,6 @@ import zlib
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Optional
 
 ROOT = Path(__file__).resolve().parents[2]
 ENGINES = ROOT / "sim/engines"
@@ -44,8 +43,8 @@ class Edit:
     function: str
     line: int
     checksum: str
-    anchor: Optional[str] = None
-    text: Optional[str] = None
+    anchor: str | None = None
+    text: str | None = None
 
     def apply(self, line: str) -> str:
         """What stands in the place of the original line."""

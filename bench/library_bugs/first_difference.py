@@ -9,7 +9,7 @@ import subprocess
 from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any
 
 Json = dict[str, Any]
 REPLAY_S = 60
@@ -89,7 +89,7 @@ def events_of_step(trace: list[Json], seq: int) -> set[int]:
 
 def event_of_call(
     call: Json, trace: list[Json], inputs: dict[tuple[str, str], list[int]], seen: Counter[Any]
-) -> Optional[int]:
+) -> int | None:
     """None for a first start, and for a call after the end of the run."""
     node, name = str(call.get("node", "")), str(call["call"])
     if name == "start" and not seen[node]:

@@ -11,7 +11,6 @@ import shutil
 from collections.abc import Iterator
 from dataclasses import asdict
 from pathlib import Path
-from typing import Union
 
 import go_mutants
 from detection import Detector
@@ -35,7 +34,7 @@ FUNCTIONS = {
 }
 # These only measure, or answer a caller of the API.
 LINES_LEFT_OUT = r"metrics\.|mainThreadSaturation|didWarn|\.respond\(Err|[eE]rr != nil|ock\(\)"
-Source = Union[GoTemplate, LabWithLocks, Library]
+type Source = GoTemplate | LabWithLocks | Library
 
 
 def open_library(name: str, work: Path) -> Source:

@@ -20,13 +20,13 @@ Needs Linux and Go.
 import functools
 import re
 import shutil
+import tomllib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import go_mutants
-import tomllib
 from detection import SHORT_SEARCH_RUNS, Detector, Result, Results, argument_parser, target
 from edited_library import DoesNotCompile, Edit, Library
 from mutant_findings import function_of

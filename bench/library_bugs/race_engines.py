@@ -4,11 +4,11 @@ import hashlib
 import json
 import shutil
 import sys
+import tomllib
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-import tomllib
 from edited_library import (
     ENGINES,
     ROOT,

@@ -10,10 +10,10 @@ for its library.  The search was developed on these bugs.
 """
 
 import functools
+import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-import tomllib
 from detection import (
     LONG_SEARCH_RUNS,
     SHORT_SEARCH_RUNS,

@@ -19,10 +19,10 @@ import json
 import re
 import shutil
 import statistics
+import tomllib
 from collections.abc import Sequence
 from pathlib import Path
 
-import tomllib
 from detection import COMMON_OPTIONS, argument_parser, exit_with, run
 from edited_library import ROOT, BenchmarkError, tool
 

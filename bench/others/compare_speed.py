@@ -49,7 +49,7 @@ def build_others(folder: str) -> dict[str, list[str]]:
     if shutil.which("go") and subprocess.call(go_build, cwd=HERE / "rawnode") == 0:
         programs["etcd RawNode"] = [f"{folder}/rawnode", COMMANDS]
     else:
-        print("left out: etcd could not be built (it needs Go 1.26)", file=sys.stderr)
+        print("left out: etcd could not be built (it needs Go 1.27)", file=sys.stderr)
     return programs
 
 

@@ -104,7 +104,7 @@ def test_java(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_rust_as_a_program_and_as_a_shared_library(t):
-    rustc = ("rustc", "--edition=2021", "-L.")
+    rustc = ("rustc", "--edition=2024", "-L.")
     compile_with(t, *rustc, "--crate-type=lib", "--crate-name=wavetank", f"{SDK}/rust/src/lib.rs")
     for kind in ("bin", "cdylib"):
         compile_with(t, *rustc, "--extern=wavetank", f"--crate-type={kind}", f"{TINY}/tiny.rs")

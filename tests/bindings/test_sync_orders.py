@@ -39,7 +39,7 @@ def build_rust(t):
     t.write("src/lib.rs", adapter + RUST_STORE)
     binding = "--crate-type=lib", "--crate-name=wavetank", f"{ROOT}/sim/engines/sdk/rust/src/lib.rs"
     for crate in (binding, ("--extern=wavetank", "-oengine", "src/lib.rs")):
-        subprocess.run(["rustc", "--edition=2021", "-L.", *crate], cwd=t.folder, check=True)
+        subprocess.run(["rustc", "--edition=2024", "-L.", *crate], cwd=t.folder, check=True)
     return t.path("engine")
 
 

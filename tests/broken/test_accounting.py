@@ -47,7 +47,8 @@ def counts(t: Case, code: int, *words: str) -> Json:
     text = t.wavetank(*words, "--junit", "j.xml").expect(code).out
     assert [[*map(int, line)] for line in LINE.findall(text)] == [three], text
     root = ElementTree.parse(t.path("j.xml")).getroot()
-    wanted = dict(zip(("runs", "judged", "failed", "not_judged"), (sum(three), *three)))
+    keys = "runs", "judged", "failed", "not_judged"
+    wanted = dict(zip(keys, (sum(three), *three), strict=True))
     wanted |= {f"not_judged.{reason}": n for reason, n in outcomes["not_judged"].items()}
     properties = {p.get("name"): p.get("value") for p in root.iter("property")}
     assert properties == {f"wavetank.{name}": str(n) for name, n in wanted.items()}

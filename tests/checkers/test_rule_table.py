@@ -22,7 +22,7 @@ def compile_with(t, parts):
     assert head in table
     t.write("rules.h", table.replace(head, f"{head}    X({', '.join(parts)}) \\\n"))
     t.write("use.c", '#include "rules.h"\n')
-    command = ["cc", "-std=c17", "-fsyntax-only", "-w", "-I", ROOT, "use.c"]
+    command = ["cc", "-std=c23", "-fsyntax-only", "-w", "-I", ROOT, "use.c"]
     return subprocess.run(command, cwd=t.folder, capture_output=True, text=True, check=False)
 
 

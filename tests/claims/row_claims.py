@@ -2,6 +2,7 @@
 
 tests/pictures/summary_claims.py checks the opposite: that no event is left out."""
 
+import itertools
 import re
 
 from grammar import is_shortened, summary
@@ -1183,7 +1184,7 @@ def similar_outages(c, count, longest, until):
         for e in c.run.successes(c.load)
         if c.line["to_us"] <= e["at_us"] <= until * 1.0051
     ]
-    gaps = [b - a for a, b in zip(served, served[1:], strict=False)]
+    gaps = [b - a for a, b in itertools.pairwise(served)]
     return (
         any(map(until.is_about, served))
         and longest * 0.99 <= max(gaps)

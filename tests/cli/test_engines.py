@@ -16,10 +16,10 @@ def test_what_is_missing_is_named_with_its_version(t):
     done = subprocess.run([os.path.join(ROOT, "tools/engines")], capture_output=True, text=True,
                           env={"PATH": t.path("bin"), "HOME": t.folder}, check=False)
     check(done.returncode == 0, done.stdout + done.stderr)
-    for engine, needs in (("etcd", "Go 1.26"), ("tikv", "Rust 1.78"), ("craft", "C-Raft 0.15"),
-                          ("microraft", "JDK 17"), ("go", "Go 1.22"), ("java", "JDK 17"),
+    for engine, needs in (("etcd", "Go 1.27"), ("tikv", "Rust 1.100"), ("craft", "C-Raft 0.15"),
+                          ("microraft", "JDK 25"), ("go", "Go 1.27"), ("java", "JDK 25"),
                           ("rust", "Rust 1."), ("python", "Python 3."), ("c", "gcc or clang"),
-                          ("hashicorp", "Go 1.26"), ("openraft", "Rust 1.88")):
+                          ("hashicorp", "Go 1.27"), ("openraft", "Rust 1.100")):
         check(f"left out  {engine:9} it needs {needs}" in done.stdout, done.stdout + done.stderr)
 
 
@@ -52,11 +52,11 @@ def with_stubs(t, stubs, *names):
 
 @pytest.mark.parametrize("named", [False, True])
 @pytest.mark.parametrize(("engine", "tool", "version"), [
-    ("go", "go", "go1.22.0"), ("rust", "cargo", "cargo 1.63.0"), ("java", "javac", "javac 17.0.1"),
+    ("go", "go", "go1.27.0"), ("rust", "cargo", "cargo 1.100.0"), ("java", "javac", "javac 25.0.1"),
     ("c", "cc", "cc 12.2.0")])
 def test_a_build_that_fails_with_its_toolchain_exits_with_1(t, engine, tool, version, named):
     stubs = {tool: f'case $* in *version | env*) echo {version} ;; *) echo "no space"; exit 1 ;; esac',
-             "python3": "echo Python 3.9.0"}
+             "python3": "echo Python 3.15.0"}
     done = with_stubs(t, stubs, *[engine, "python"] * named)
     assert done.returncode == 1, done
     assert f"failed    {engine:9} it has" in done.stdout and "no space" in done.stdout
@@ -65,13 +65,13 @@ def test_a_build_that_fails_with_its_toolchain_exits_with_1(t, engine, tool, ver
 
 @pytest.mark.parametrize(("names", "code"), [([], 0), (["rust", "python"], 1)])
 def test_a_toolchain_that_is_too_old_fails_only_a_named_engine(t, names, code):
-    done = with_stubs(t, {"cargo": "echo cargo 1.50.0", "python3": "echo Python 3.9.0"}, *names)
+    done = with_stubs(t, {"cargo": "echo cargo 1.50.0", "python3": "echo Python 3.15.0"}, *names)
     assert done.returncode == code, done
-    assert "left out  rust      it needs Rust 1.63 or newer, and this is 1.50.0" in done.stdout
+    assert "left out  rust      it needs Rust 1.100 or newer, and this is 1.50.0" in done.stdout
 
 
 def test_the_rust_template_is_taken_by_the_name_of_its_library(t):
-    cargo = """[ "$1" = build ] || { echo cargo 1.63.0; exit; }
+    cargo = """[ "$1" = build ] || { echo cargo 1.100.0; exit; }
         name=$(sed -n '/^.lib/,/^name/s/^name = "\\([a-z_]*\\)".*/\\1/p' sim/engines/new/rust/Cargo.toml)
         mkdir -p build/engines/rust/release && cd build/engines/rust/release || exit
         touch "lib$name.so" "lib$name.dylib"

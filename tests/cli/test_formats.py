@@ -1,7 +1,7 @@
 """test_formats.py - what other programs read: results as JUnit XML and TAP, traces and tables, a log
 for ShiViz, trace events for Perfetto.
 
-Perl's prove reads TAP, Debian's python3-junitparser reads JUnit XML.  No package reads the other two
+Perl's prove reads TAP, junitparser reads JUnit XML.  No package reads the other two
 without a browser, so the rules here are those that their authors publish: the log's own regular
 expression and the law of vector clocks; the fields that each phase of a trace event must have, and
 slices that lie inside each other."""
@@ -11,6 +11,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 
 import pytest
 from harness import ROOT, check
@@ -46,17 +47,14 @@ def test_prove_reads_the_results(t):
 
 
 def test_junitparser_reads_the_results(t):
-    python = "/usr/bin/python3"  # Debian's, which has Debian's packages
+    pytest.importorskip("junitparser")
     program = ("import junitparser; x = junitparser.JUnitXml.fromfile('x.xml'); "
                "cases = [c for s in ([x] if isinstance(x, junitparser.TestSuite) else x) for c in s]; "
                "print(*[(c.name, [type(r).__name__ for r in c.result]) for c in cases])")
-    if subprocess.run([python, "-c", "import junitparser"], capture_output=True,
-                      check=False).returncode:
-        pytest.skip("junitparser is not installed (Debian: python3-junitparser)")
     write_three(t)
     t.wavetank("run", "--junit", "x.xml", "scenarios").expect(2)
-    read = subprocess.run([python, "-c", program], capture_output=True, text=True, cwd=t.folder,
-                          check=False)
+    read = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True,
+                          cwd=t.folder, check=False)
     for text in ("('good', [])", "('bad', ['Failure'])", "('wrong & <odd>', ['Error'])"):
         check(text in read.stdout, f"no {text} in {read.stdout}{read.stderr}")
 

@@ -36,7 +36,7 @@ def engine(t):
     source = f"{ROOT}/sim/engines/new/c"
     t.write("my_raft.c", t.read(f"{source}/my_raft.c").replace(".snapshot = take_snapshot,", ""))
     built = t.path("my_raft.so")
-    subprocess.run(["cc", "-std=c17", f"-I{ROOT}", "-shared", "-fPIC", "-o", built,
+    subprocess.run(["cc", "-std=c23", f"-I{ROOT}", "-shared", "-fPIC", "-o", built,
                     f"-I{source}", t.path("my_raft.c"), f"{source}/raft.c"], check=True)
     return built
 

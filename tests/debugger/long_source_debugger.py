@@ -39,17 +39,16 @@ def test_a_signal_ends_an_engine_that_hangs_under_delve(t, number):
     check_ending(t, number, arguments, [("", "(dlv)"), ("continue\n", "hangs")])
 
 
-def test_pdb_of_python_3_14_stops_in_the_adapter_and_steps(t):
-    need("python3.14")
+def test_pdb_stops_in_the_adapter_and_steps(t):
     template(t, "python")
     places = {call: r"^.*\n> .*/mine/\w+\.py\(" for call in CALLS.values()}
-    check_program(t, "python3.14 main.py", 8, places | {"receive": r"main\.py\(\d+\)receive\(\)"})
-    seq = next(e["seq"] for e in events_of(t, "python3.14 main.py") if e["kind"] == "deliver")
+    check_program(t, "python3 main.py", 8, places | {"receive": r"main\.py\(\d+\)receive\(\)"})
+    seq = next(e["seq"] for e in events_of(t, "python3 main.py") if e["kind"] == "deliver")
     commands = "break raft.Raft._on_request_vote; step; step; continue; quit"
-    done = debug(t, "python3.14 main.py", commands, f"--at={seq}")
+    done = debug(t, "python3 main.py", commands, f"--at={seq}")
     done.expect(0, out=["Breakpoint 1 at", ")_on_request_vote()"], not_out="wavetank/__init__.py")
     for number in SIGNALS:
-        arguments = "--debug", f"--at={seq}", "--engine=python3.14 main.py", TRACE
+        arguments = "--debug", f"--at={seq}", "--engine=python3 main.py", TRACE
         check_ending(t, number, arguments, [("", "(Pdb)")])
 
 

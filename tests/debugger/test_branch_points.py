@@ -100,7 +100,7 @@ def test_conditions_on_a_trace_agree_with_the_simulator(t):
         answers = re.findall(r"^(?:true|false|unknown): .*", out, re.M)
         check(len(answers) == len(expects), out)
         asked += len(answers)
-        for expect, answer in zip(expects, answers):
+        for expect, answer in zip(expects, answers, strict=False):
             if not answer.startswith("true"):
                 wrong.append(f"{path} #{expect['seq']} {expect['condition']}: {answer}")
     check(asked > SCENARIOS and not wrong, "\n".join(wrong))

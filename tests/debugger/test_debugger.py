@@ -38,7 +38,7 @@ def transcript(t, name, trace, script, code=0):
     step(t, trace, *lines).expect(code)
     out = step(t, trace, *(f":quit now\n{line}" for line in lines)).out
     text = ""
-    for line, part in zip(lines, out.split("usage: :quit\n\n")[1:]):
+    for line, part in zip(lines, out.split("usage: :quit\n\n")[1:], strict=False):
         answer = re.sub(r".*\nevent \d+ of .*\n.*\n(.*\n)(.+\n)*", r"at \1", part)
         text += f"> {line}\n{answer.rstrip()}\n"
         if line.split()[0] == ":save" and answer.startswith("saved"):

@@ -83,7 +83,7 @@ def diagram_rules(run, lines):
         if found and width_of(line[: right + 1]) == len(line[: right + 1]):
             rows.append((int(found[1]), line.ljust(right + 2)))
     yield "order", [seq for seq, _ in rows], sorted({seq for seq, _ in rows})
-    for (seq, line), (until, _) in zip(rows, [*rows[1:], (len(run.events), "")]):
+    for (seq, line), (until, _) in zip(rows, [*rows[1:], (len(run.events), "")], strict=False):
         if line[left] in "~═":
             continue
         yield from arrow_rules(run, seq, line, places, until)

@@ -12,7 +12,7 @@ from time import monotonic
 async def is_set_within(event, seconds):
     try:
         await asyncio.wait_for(event.wait(), seconds)
-    except asyncio.TimeoutError:
+    except TimeoutError:
         return False
     return True
 

@@ -123,7 +123,7 @@ def test_sphinx_finds_pictures_and_pages_with_blanks(t):
     place(t, '* "my docs"\n').expect(0, out="site/my docs/ops/ops-my case_1.svg")
     check("my\\ case_1.svg" in t.read("out/rst/ops/my case.rst"), "the blank is escaped")
     if not shutil.which("sphinx-build"):
-        pytest.skip("sphinx-build is not installed (Debian: python3-sphinx)")
+        pytest.skip("sphinx-build is not installed (tests/requirements.txt)")
     t.write("site/index.rst", "Ours\n====\n")
     for folder in ("out/rst", "site"):
         subprocess.run(["sphinx-build", "-q", "-E", "-C", "-W", "-b", "dummy", folder, "built"],

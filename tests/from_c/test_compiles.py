@@ -73,7 +73,7 @@ def test_it_compiles(t, headers, taken, body):
         "#include <assert.h>", "#include <stdio.h>",
         "void example(void);", "void example(void)", "{", taken, body, "}", ""]
     path = t.path(t.write("example.c", "\n".join(lines)))
-    done = subprocess.run([*compiler(), "-std=c17", "-fsyntax-only",
+    done = subprocess.run([*compiler(), "-std=c23", "-fsyntax-only",
                            "-Werror=implicit-function-declaration",
                            "-Werror=incompatible-pointer-types", "-I", ROOT, path],
                           capture_output=True, text=True, check=False)

@@ -8,11 +8,8 @@ import re
 import sys
 from pathlib import Path
 
-import pytest
 from harness import ROOT, check, check_none
 
-if sys.version_info < (3, 10):  # noqa: UP036
-    pytest.skip("the long checks need Python 3.10", allow_module_level=True)
 sys.path.append(ROOT)
 from bench import manual_figures
 from bench.manual_figures import GENERATED, read_figures, with_figures

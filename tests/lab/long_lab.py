@@ -31,7 +31,7 @@ def test_the_printed_commands_accuse_only_planted_faults(t):
 def test_the_manuals_example_leads_to_the_forgotten_vote(t):
     session, excerpt = manual_blocks()[:2]
     write(t, "6.5840", layout(2025))
-    commands, shown = zip(*commands_of(session))
+    commands, shown = zip(*commands_of(session), strict=False)
     printed = shell(t, ["export FAULT=forgets_vote", *commands]).stdout
     printed = printed.replace(PROGRAM, "wavetank")
     assert matches("".join(shown), printed), printed

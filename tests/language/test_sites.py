@@ -354,7 +354,7 @@ def test_each_shape_cuts_other_whole_sites_apart(t, sizes, words, count):
     site_of = dict(
         zip(
             (f"n{i + 1}" for i in range(sum(sizes))),
-            (letter for letter, n in zip("ABCD", sizes) for _ in range(n)),
+            (letter for letter, n in zip("ABCD", sizes, strict=False) for _ in range(n)),
             strict=True,
         )
     )

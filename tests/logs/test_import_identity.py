@@ -97,7 +97,8 @@ def test_a_restart_may_change_the_address(t):
 
 def test_a_server_is_the_voter_that_it_does_not_call(t):
     calls = [f"failed to contact: server-id={x} time=1s" for x in IDS[1:]]
-    log(t, "x.log", configuration(*zip(IDS, ADDRESSES)), "election won: term=4 tally=2", *calls)
+    members = configuration(*zip(IDS, ADDRESSES, strict=False))
+    log(t, "x.log", members, "election won: term=4 tally=2", *calls)
     expect_leaders(imported(t, "x.log"), [(0, 4)])
 
 

@@ -60,7 +60,7 @@ def test_lost_leaders_and_a_grown_log_are_evidence(t):
     check(leaders(report) == [("a", 8)] and "from b" in report["leaderships"][0]["ended"], report)
     lines = ["Failed to contact quorum of nodes, stepping down", "New leader elected: elm"]
     lines.insert(1, "Node at 192.0.2.1:1 [Follower] entering Follower state")
-    report = imported(t, log(t, "x.log", *zip((0, 0, 4), lines)))
+    report = imported(t, log(t, "x.log", *zip((0, 0, 4), lines, strict=False)))
     check(leaders(report)[1:] == [("elm", None)] and not report["why_it_waits"], report)
     ask = "a [logterm: 8, index: {}] sent MsgPreVote request to b at term 8"
     role = "a became pre-candidate at term 8"
@@ -217,7 +217,7 @@ def test_an_ending_says_no_more_than_its_line(t):
         (["a became leader at term 4", "a became follower at term 4"], "was no longer the leader"),
         (["a became leader at term 4", "a became candidate at term 7"], "was in the higher term 7"),
     ):
-        report = imported(t, log(t, "a.log", *zip((0, 9), lines)), seen)
+        report = imported(t, log(t, "a.log", *zip((0, 9), lines, strict=False)), seen)
         check(report["leaderships"][0]["ended"] == f"a {ending}", report)
     acts = "failed to contact: server-id=c time=1s"
     first = imported(t, log(t, "a.log", (1, acts)), log(t, "b.log", (2, acts)))["leaderships"][0]
@@ -234,7 +234,7 @@ def test_a_restart_cites_what_preceded_the_last_line(t):
         ("disk stall detected", "a slow sync"),
     ):
         lines = ["a became leader at term 4", line, "newRaft a [peers: [], term: 4, commit: 1"]
-        report = imported(t, log(t, "x.log", *zip((0, 100, 900), lines)))
+        report = imported(t, log(t, "x.log", *zip((0, 100, 900), lines, strict=False)))
         check([x["topic"] for x in report["observations"]] == [topic], report)
 
 
@@ -247,12 +247,12 @@ def test_an_announced_name_is_linked_only_by_the_winner(t):
     announced = "New leader elected: payload=elm"
     lines = [follower(1), "election won: term=2 tally=2", announced]
     for second, servers in ((1.2, 1), (30, 2)):
-        report = imported(t, log(t, "x.log", *zip((0, 1, second), lines)))
+        report = imported(t, log(t, "x.log", *zip((0, 1, second), lines, strict=False)))
         check(len(report["servers"] + report["unmatched_names"]) == servers, report)
     lines = [follower(3), announced, "heartbeat timeout reached, starting election"]
     lines[2] += ": last-leader-addr=192.0.2.1:1"
     lines += ["entering candidate state: term=3", follower(3, "192.0.2.1:1")]
-    report = imported(t, log(t, "x.log", *zip((0, 1, 50, 50, 60), lines)))
+    report = imported(t, log(t, "x.log", *zip((0, 1, 50, 50, 60), lines, strict=False)))
     check(leaders(report) == [("elm", None), ("192.0.2.1:1", None)], report)
     check(
         report["leaderships"][0]["may_continue"] and report["leader_unknown"][-1]["until"], report
@@ -263,13 +263,14 @@ def test_an_announced_name_is_linked_only_by_the_winner(t):
 def test_an_unknown_time_does_not_span_the_line_that_names_a_leader(t):
     start = "initial configuration: index=1 servers=[]"
     lines = [start, follower(2), "New leader elected: payload=elm", start, follower(2)]
-    report = imported(t, log(t, "x.log", *zip((0, 0, 5, 200, 200), lines)))
+    report = imported(t, log(t, "x.log", *zip((0, 0, 5, 200, 200), lines, strict=False)))
     check([x["duration_us"] // 10**6 for x in report["leader_unknown"]] == [5, 195], report)
 
 
 def test_the_leader_is_unknown_just_before_its_successor_wins(t):
     lines = [f"a {VOTERS}", "a became leader at term 4", "peer c became inactive"]
-    a = log(t, "a.log", *zip((0, 0, 9.01), lines), (20, "a became follower at term 5"))
+    stamped = zip((0, 0, 9.01), lines, strict=False)
+    a = log(t, "a.log", *stamped, (20, "a became follower at term 5"))
     b = log(t, "b.log", (9, "b became candidate at term 5"), (9.05, "b became leader at term 5"))
     periods = imported(t, a, b)["leader_unknown"]
     check([x["duration_us"] for x in periods] == [50_000], periods)
@@ -309,7 +310,7 @@ def test_adjacent_unknown_periods_are_one_gap(t):
     lines = ["a became candidate at term 4", "a became leader at term 4"]
     lines += ["a stepped down to follower since quorum is not active"]
     lines += ["a became candidate at term 5", "a became leader at term 5"]
-    path = log(t, "x.log", *zip((0.5, 1.5, 10.5, 16.5, 46.5), lines))
+    path = log(t, "x.log", *zip((0.5, 1.5, 10.5, 16.5, 46.5), lines, strict=False))
     t.wavetank("import", path).expect(
         0,
         out=["37s in 2 periods", "unknown for 36s (x.log:3", "a followed none for 30s (x.log:4"],
@@ -332,7 +333,7 @@ def test_a_log_that_has_grown_ends_a_gap(t):
     ask = "a [logterm: 8, index: {}] sent MsgPreVote request to b at term 8"
     role = "a became pre-candidate at term 8"
     lines = [role, ask.format(10), "a became follower at term 8", role, ask.format(90)]
-    t.wavetank("import", log(t, "x.log", *zip((1, 1, 2, 30, 33), lines))).expect(
+    t.wavetank("import", log(t, "x.log", *zip((1, 1, 2, 30, 33), lines, strict=False))).expect(
         0, out=["unknown for 29s (x.log:1", "unknown for 3s until the logs end"]
     )
 
@@ -381,7 +382,7 @@ def test_an_ending_cites_each_server_and_counts_the_topic_once(t):
         return log(t, f"{server}.log", (1, f"{server} became follower at term 4"), *syncs)
 
     lines = ["a became leader at term 4", "write 0.wal: no space left on device"]
-    a = log(t, "a.log", *zip((0, 2, 9), [*lines, "a became follower at term 5"]))
+    a = log(t, "a.log", *zip((0, 2, 9), [*lines, "a became follower at term 5"], strict=False))
     expected = [("a", "a full disk"), ("b", "a slow sync"), ("c", "a slow sync")]
     check(sorted(cited(a, slow("b"), slow("c"))) == expected, "one server stands for both")
     many = cited(a, *map(slow, "bcdef0"))

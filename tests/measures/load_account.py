@@ -97,7 +97,7 @@ def clients_of(events):
     clients = defaultdict(Client)
     lines = [e for e in events if e["kind"] in ("command", "section")]
     is_measured = False
-    for e, following in zip(lines, [*lines[1:], events[-1]]):
+    for e, following in zip(lines, [*lines[1:], events[-1]], strict=False):
         if e["kind"] == "section":
             is_measured = e["role"] == "section"
             for c in [] if is_measured else clients.values():
@@ -117,7 +117,7 @@ def outage_range(c):
     skips = list(c.excusable_skips())
     lengths = [(b - a - sum(max(0, min(b, y) - max(a, x)) for x, y in skips), b - a)
                for a, b, _ in c.gaps()]
-    return tuple(map(max, zip(*lengths)))
+    return tuple(map(max, zip(*lengths, strict=False)))
 
 
 def service_of(name, c):
@@ -139,7 +139,7 @@ def service_of(name, c):
 
 
 def ranges_of_group(group):
-    ranges = {"outage": tuple(map(max, zip(*map(outage_range, group.values()))))}
+    ranges = {"outage": tuple(map(max, zip(*map(outage_range, group.values()), strict=False)))}
     for reads, word in (False, "write"), (True, "read"):
         parts = [service_of(name, c) for name, c in group.items() if c.reads == reads]
         if parts:

@@ -3,6 +3,7 @@
 It shares no code with the observer, and follows the definitions in docs/reference/measures.md."""
 
 import csv
+import itertools
 import json
 import random
 from pathlib import Path
@@ -85,7 +86,7 @@ def measures_of(lines):
     return {
         **{
             f"await:{e['line']}": (after["at_us"] - e["at_us"], True)
-            for e, after in zip(commands, commands[1:])
+            for e, after in itertools.pairwise(commands)
             if e["verb"] == "await"
         },
         **measures_of_load(events),

@@ -33,7 +33,7 @@ class Sheet:
     nodes: dict[str, float]  # the x of each lifeline, from left to right
 
     @classmethod
-    def read(cls, path: Path) -> "Sheet":
+    def read(cls, path: Path) -> Sheet:
         picture = Picture(path)
         names = [x.text or "" for x in picture.root.findall(SVG + "text[@class='n']")]
         return cls(picture, dict(zip(names, picture.lifelines, strict=True)))

@@ -8,6 +8,7 @@ Each act of a node is assigned to the row that tells of it.  Then:
 
 summary_formats.py has the fourth rule, that all formats make the same statements."""
 
+import itertools
 import json
 import re
 from collections import Counter, defaultdict
@@ -347,7 +348,7 @@ class Audit:
     def check_order(self):
         for node, acts in self.acts.items():
             acts.sort(key=lambda act: act[0])
-            for one, other in zip(acts, acts[1:], strict=False):
+            for one, other in itertools.pairwise(acts):
                 self.require("order", one[1].number <= other[1].number, node, one, other)
 
 

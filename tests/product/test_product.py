@@ -45,7 +45,7 @@ class Product:
             "PKG_CONFIG_PATH": os.path.join(self.prefix, "lib/pkgconfig")})
         if code != 0:
             return code, flags
-        return run("cc", "-std=c17", "-Wall", "-Wextra", "-Werror",
+        return run("cc", "-std=c23", "-Wall", "-Wextra", "-Werror",
                    *(os.path.join(ROOT, source) for source in sources), "-o", out, *flags.split())
 
 

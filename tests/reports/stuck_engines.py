@@ -54,7 +54,7 @@ def first_deviant(program, folder):
     subprocess.run([program, "run", "--out", "fixed", "x.scenario"], cwd=folder,
                    capture_output=True, check=False)
     lines = Path(folder, "fixed/json/x.trace.jsonl").read_text().splitlines()[1:-1]
-    for one, other in zip(buggy, map(json.loads, lines)):
+    for one, other in zip(buggy, map(json.loads, lines), strict=False):
         if one != other:
             return {event["node"] for event in (one, other) if event.get("node")}
     return set()

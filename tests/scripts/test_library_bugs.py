@@ -35,11 +35,6 @@ func (p *T) step(a int) {
 """
 
 
-def needs_tomllib():
-    if sys.version_info < (3, 11):
-        pytest.skip("the benchmarks need Python 3.11")
-
-
 def detector(t, unchanged=(), work="work"):
     if not Path("/proc/self/stat").exists():
         pytest.skip("there is no /proc")
@@ -199,7 +194,6 @@ def test_a_measurement_is_resumed_and_a_name_is_measured_anew(t):
 
 
 def test_a_mutant_is_harmful_unless_its_label_says_otherwise(t):
-    needs_tomllib()
     from mutant_score import score
 
     missed, found = Result("fuzz", 20, ""), Result("fuzz", 1, "", "cause.scenario")
@@ -209,7 +203,6 @@ def test_a_mutant_is_harmful_unless_its_label_says_otherwise(t):
 
 
 def test_a_new_sample_leaves_out_the_mutants_of_earlier_ones(t):
-    needs_tomllib()
     from mutant_score import unused
 
     labels = {"old": {}, "sixth": {"seed": 6}}
@@ -218,7 +211,6 @@ def test_a_new_sample_leaves_out_the_mutants_of_earlier_ones(t):
 
 
 def test_each_mutant_of_the_current_samples_has_a_label(t):
-    needs_tomllib()
     from etcd_mutants import ETCD
     from hashicorp_mutants import HASHICORP
 
@@ -231,7 +223,6 @@ def test_each_mutant_of_the_current_samples_has_a_label(t):
 
 
 def test_each_bug_has_its_fix_and_a_valid_scenario(t):
-    needs_tomllib()
     from real_bugs import HERE, read_bugs
 
     bugs = read_bugs().values()
@@ -244,7 +235,6 @@ def test_each_bug_has_its_fix_and_a_valid_scenario(t):
 
 
 def test_the_unseen_bugs_are_ten_other_fixes(t):
-    needs_tomllib()
     from real_bugs import read_bugs
     from unseen_bugs import RUNS
 
@@ -258,7 +248,6 @@ def test_the_unseen_bugs_are_ten_other_fixes(t):
 @pytest.mark.slow
 @pytest.mark.long
 def test_an_unseen_bug_counts_only_if_the_unchanged_library_passes(t):
-    needs_tomllib()
     from unseen_bugs import search
 
     known = Path(t.folder, "known")

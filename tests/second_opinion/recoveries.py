@@ -172,7 +172,7 @@ class Reviewer:
         for write in self.writes.values():
             if write.listed_by == loss.get("undoes") and write.index <= loss["regained"]:
                 write.listed_by = 0
-        for listed in zip(loss.get("requests", ()), loss.get("entries", ())):
+        for listed in zip(loss.get("requests", ()), loss.get("entries", ()), strict=False):
             if listed in self.writes:
                 self.writes[listed].listed_by = loss["seq"]
 

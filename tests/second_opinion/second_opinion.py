@@ -95,7 +95,7 @@ class Comparison:
                 opinion.doubts.append(f"the history is not judged: {reason}")
         if self.porcupine:
             verdicts = judge_histories(self.porcupine, [history for _, history in histories])
-            for (opinion, _), verdict in zip(histories, verdicts):
+            for (opinion, _), verdict in zip(histories, verdicts, strict=False):
                 if verdict == "Illegal":
                     opinion.refutations["linearizable"] = "no order explains the clients' answers"
                 elif verdict != "Ok":

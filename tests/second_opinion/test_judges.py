@@ -244,7 +244,8 @@ def porcupine(tmp_path_factory):
 def test_histories(porcupine):
     traces = [trace_of(events) for events, _ in COUNTER.values()]
     verdicts = judge_histories(porcupine, [history_of(trace) for trace in traces])
-    assert dict(zip(COUNTER, verdicts)) == {name: case[1] for name, case in COUNTER.items()}
+    found = dict(zip(COUNTER, verdicts, strict=True))
+    assert found == {name: case[1] for name, case in COUNTER.items()}
     traces = [trace_of(KV_WRITES + reads(7, value, "get x"), app="kv") for value in ("ab", "a")]
     assert judge_histories(porcupine, [history_of(trace) for trace in traces]) == ["Ok", "Illegal"]
 

@@ -1,7 +1,7 @@
 """The lab solution with locks, and its mistakes."""
 
 import shutil
-import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -14,9 +14,8 @@ BENCHMARK = Path(ROOT, "bench/library_bugs")
 
 def solution(*mistakes):
     """Returns its files, with mistakes of the benchmark."""
-    if not shutil.which("go") or sys.version_info < (3, 11):
-        pytest.skip("this needs Go and Python 3.11")
-    import tomllib
+    if not shutil.which("go"):
+        pytest.skip("this needs Go")
 
     files = {str(p.relative_to(SOLUTION)): p.read_text() for p in SOLUTION.rglob("*.*")}
     for name in mistakes:

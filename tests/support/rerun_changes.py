@@ -29,7 +29,7 @@ class Files:
     arguments: list[str] = field(default_factory=list)
 
     @staticmethod
-    def of(texts: dict[str, str]) -> "Files":
+    def of(texts: dict[str, str]) -> Files:
         return Files(next(iter(texts)), {name: text.split("\n") for name, text in texts.items()})
 
     def texts(self) -> dict[str, str]:

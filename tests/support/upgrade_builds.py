@@ -42,7 +42,7 @@ def template(work, name, edits=()):
             folder,
             "cc",
             "-g",
-            "-std=c17",
+            "-std=c23",
             "-D_GNU_SOURCE",
             f"-I{ROOT}",
             "-shared",

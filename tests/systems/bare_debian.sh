@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# bare_debian.sh - a minimal Debian in $SYSTEM, with an ordinary user called tester.
+# bare_debian.sh - a minimal Debian in $SYSTEM, with GCC 16, Python 3.15 and a user called tester.
 source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
 
 SYSTEM=$WORK/system
@@ -12,12 +12,36 @@ bootstrap() { # RELEASE FOLDER
     chroot "$2" useradd --create-home tester
 }
 
+# Debian has neither of the two, so they come from conda-forge, whose folders cannot move.
+add_gcc_and_python() {
+    local prefix=$CACHE/gcc-and-python multiarch name
+    command -v micromamba >/dev/null || skip "micromamba is not installed"
+    cached "${prefix##*/}" micromamba create --quiet --yes --channel conda-forge \
+        gcc=16 gxx=16 python=3.15 --prefix
+    mkdir -p "$SYSTEM$CACHE" "$SYSTEM/etc/ssl"
+    cp -a "$prefix" "$SYSTEM$CACHE/"
+    chmod -R a+rX "$SYSTEM/$(cut -d/ -f2 <<<"$CACHE")"
+    ln -s "$prefix/bin/python3" "$SYSTEM/usr/local/bin/"
+    # This gcc brings its own C library.  The other libraries were built for the system's.
+    multiarch=$(dpkg-architecture -qDEB_HOST_MULTIARCH)
+    for name in cc gcc c++ g++; do
+        printf '#!/bin/sh\nexec %s --sysroot=/ -B%s -idirafter %s -Wl,-rpath-link,%s "$@"\n' \
+            "$prefix/bin/$name" "/usr/lib/$multiarch" "/usr/include/$multiarch" "/usr/lib/$multiarch" |
+            install /dev/stdin "$SYSTEM/usr/local/bin/$name"
+    done
+    # pip must trust what this machine trusts.
+    cp /etc/ssl/certs/ca-certificates.crt "$SYSTEM/etc/ssl/host.crt"
+    printf '[global]\ncert = /etc/ssl/host.crt\n' >"$SYSTEM/etc/pip.conf"
+}
+
 new_system() { # RELEASE
     unshare --mount true 2>/dev/null || skip "a chroot with its own mounts needs root"
     cached "$1" bootstrap "$1"
     cp -a "$CACHE/$1" "$SYSTEM"
     cp /etc/hosts /etc/resolv.conf "$SYSTEM/etc/"
     cp tests/systems/first_steps "$SYSTEM/usr/local/bin/"
+    need dpkg-dev
+    add_gcc_and_python
 }
 
 # inside COMMAND : runs a shell command as root.  Mounts and processes end with it.

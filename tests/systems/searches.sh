@@ -27,7 +27,7 @@ false_breaches() { # RUNS [ENGINE]
 search_false_findings() {
     local style engine code=0
     need_toolchains
-    need python3 time
+    need time
     need_release
     need_engines etcd tikv hashicorp craft microraft openraft
     export FINDINGS=$WORK
@@ -52,7 +52,6 @@ search_false_findings() {
 
 search_false_races() {
     command -v go >/dev/null || skip "Go is not installed"
-    need python3
     need_release
     python3 -B bench/library_bugs/races.py --work "$WORK" --first-seed "$FIRST_SEED" \
         --runs "${RUNS:-$(share_of 20000)}" false

@@ -107,7 +107,7 @@ def follow(t, text):
 
 def is_there(need):
     if need.startswith("python3:"):
-        attempt = ["/usr/bin/python3", "-c", f"import {need[8:]}"]
+        attempt = ["python3", "-c", f"import {need[8:]}"]
         return subprocess.run(attempt, capture_output=True, check=False).returncode == 0
     return Path(ROOT, need).exists() if "/" in need else shutil.which(need)
 

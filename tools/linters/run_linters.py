@@ -110,7 +110,7 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
     if language in ("c", "c++"):
         header = ["-Wno-unused-function", "-Wno-unused-const-variable"] * path.endswith(".h")
         yield Check(["clang-format", "--dry-run", "--Werror", path])
-        yield Check([*tidy, path, "--", "-x", language, f"-std={language}17", *C_FLAGS, *header],
+        yield Check([*tidy, path, "--", "-x", language, f"-std={language}23", *C_FLAGS, *header],
                     analyzes=NO_ANALYZER not in tidy)
     elif language == "python":
         yield Check(["ruff", "check", "--quiet", "--no-cache", path])
@@ -122,7 +122,7 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
         yield Check(["eslint", "--max-warnings=0", "-c", "tools/linters/eslint.config.cjs", path])
         if is_source(path):
             yield Check(["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
-                         "--target", "es2022", "--module", "nodenext",
+                         "--target", "esnext", "--module", "nodenext",
                          "--typeRoots", "build-lint/node_modules/@types", path],
                         fails_on=f"^({re.escape(path)}|error)")
     elif language == "go":

@@ -20,8 +20,7 @@ fetch_mermaid() {
 
 build_tests() { # FOLDER OPTION…
     if [ "$1" = build ]; then configure_product; else configure_tests "$@"; fi || return
-    # Meson has this target from 0.63 on.  Before that, `all` has the tests' programs too.
-    if grep -q meson-test-prereq "$1/build.ninja"; then compile "$1" all meson-test-prereq; else compile "$1" all; fi
+    compile "$1" all meson-test-prereq
 }
 
 build_webassembly() { # FOLDER

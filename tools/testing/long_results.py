@@ -60,7 +60,7 @@ class Tree:
     written_ns: frozenset[tuple[str, int]]  # these times reveal an edit that was taken back
 
     @staticmethod
-    def now() -> "Tree":
+    def now() -> Tree:
         status = git("status", "--porcelain", "--untracked-files=normal")
         commit = git("rev-parse", "HEAD")
         if status is None or commit is None:
@@ -79,7 +79,7 @@ class Tree:
             return f"the tree has uncommitted changes ({some(self.uncommitted)})"
         return ""
 
-    def change_since(self, start: "Tree") -> str:
+    def change_since(self, start: Tree) -> str:
         if self.commit != start.commit:
             return "the commit changed during the check"
         written = {path for path, _ in self.written_ns ^ start.written_ns}

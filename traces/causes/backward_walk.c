@@ -52,8 +52,10 @@ static const uint8_t uses[USE_COUNT][NODE_LISTS] = {
                   [LIST_TRANSFERS] = 1,
                   [LIST_LIFECYCLE] = 1},
     [USE_VOTE] = {[LIST_VOTES] = 2, [LIST_LAST] = 2},
-    [USE_ELECTION] =
-        {[LIST_ROLES] = 1, [LIST_MEMBERS] = 1, [LIST_LAST] = 2, [LIST_SUPPORT] = 1},
+    [USE_ELECTION] = {[LIST_ROLES] = 1,
+                      [LIST_MEMBERS] = 1,
+                      [LIST_LAST] = 2,
+                      [LIST_SUPPORT] = 1},
     [USE_ROLE] = {[LIST_ROLES] = 3},
     [USE_COMMIT] = {[LIST_ROLES] = 2, [LIST_MEMBERS] = 1, [LIST_STORED] = 2},
     [USE_LOG] = {[LIST_LAST] = 2},

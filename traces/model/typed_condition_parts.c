@@ -53,8 +53,8 @@ trace_part trace_part_of(sim_condition_part part)
         [TRACE_SUBJECT_OUTAGE_BEGAN] = SIM_PART_OUTAGE_BEGAN,
         [TRACE_SUBJECT_LATENCY] = SIM_PART_LATENCY,
     };
-    static const char *const results[] = {
-        [TRACE_FOUND_HOLDS] = "holds", [TRACE_FOUND_PENDING] = "pending"};
+    static const char *const results[] = {[TRACE_FOUND_HOLDS] = "holds",
+                                          [TRACE_FOUND_PENDING] = "pending"};
     static const char *const wishes[] = {[TRACE_WANTS_EQUAL] = "equal",
                                          [TRACE_WANTS_LEADER] = "leader",
                                          [TRACE_WANTS_ANOTHER_NODE] = SIM_WANTS_ANOTHER_NODE};

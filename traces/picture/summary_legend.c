@@ -120,10 +120,10 @@ static void find_logs(const layout *l, const node_state *columns, bool *has)
 
 static void find_sign(const layout *l, const row_sign *sign, bool *has)
 {
-    static const legend_item of_boxes[] = {
-        [BOX_TERM] = TERM,       [BOX_NO_TERM] = NO_TERM,   [BOX_ENTRY] = ENTRY,
-        [BOX_GONE] = ENTRY,      [BOX_SNAPSHOT] = SNAPSHOT, [BOX_READ] = READ,
-        [BOX_STOPPED] = STOPPED, [BOX_FAULT] = FAULT};
+    static const legend_item of_boxes[] = {[BOX_TERM] = TERM,         [BOX_NO_TERM] = NO_TERM,
+                                           [BOX_ENTRY] = ENTRY,       [BOX_GONE] = ENTRY,
+                                           [BOX_SNAPSHOT] = SNAPSHOT, [BOX_READ] = READ,
+                                           [BOX_STOPPED] = STOPPED,   [BOX_FAULT] = FAULT};
     const sign_kind kind = sign->nodes ? summary_sign_kind(l, sign) : SIGN_NONE;
     if (kind == SIGN_DOT)
         has[strcmp(sign->css, "b") == 0 ? CIRCLE : DOT] = true;

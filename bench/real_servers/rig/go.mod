@@ -1,6 +1,6 @@
 module rig
 
-go 1.26.0
+go 1.27
 
 require (
 	github.com/hashicorp/raft v1.7.3

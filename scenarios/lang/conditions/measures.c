@@ -368,12 +368,13 @@ static void add_latency(lang_run *r, const lang_predicate *t, lang_parts *out)
 }
 
 #define DETAIL_OF(sorts)                                                                       \
-    &(const lang_ops)                                                                          \
-    {                                                                                          \
-        .available = is_simulated, .loads = (sorts), .cluster_parse = parse_detail,            \
-        .cluster_holds = detail_holds, .cluster_actual = show_detail,                          \
-        .cluster_is_open = is_detail_open, .cluster_evidence = add_latency                     \
-    }
+    &(const lang_ops){.available = is_simulated,                                               \
+                      .loads = (sorts),                                                        \
+                      .cluster_parse = parse_detail,                                           \
+                      .cluster_holds = detail_holds,                                           \
+                      .cluster_actual = show_detail,                                           \
+                      .cluster_is_open = is_detail_open,                                       \
+                      .cluster_evidence = add_latency}
 
 const scenario_command_info lang_measure_conditions[] = {
     {.name = "outage",

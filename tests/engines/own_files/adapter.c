@@ -13,10 +13,7 @@ typedef struct message {
     sim_entry entries[]; /* or the bytes of a snapshot */
 } message;
 
-#define VALUE(name, kind, member)                                                              \
-    {                                                                                          \
-        name, SIM_VALUE_##kind, false, offsetof(message, member), 0                            \
-    }
+#define VALUE(name, kind, member) {name, SIM_VALUE_##kind, false, offsetof(message, member), 0}
 static const sim_message_value vote[] = {VALUE("last", POINT, point), {0}},
                                voted[] = {VALUE("granted", YESNO, yes), {0}},
                                append[] = {VALUE("prev", POINT, point),

@@ -8,23 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define AT(member) offsetof(message, body.as.member)
-#define NUMBER(name, member)                                                                   \
-    {                                                                                          \
-        name, SIM_VALUE_NUMBER, false, AT(member)                                              \
-    }
-#define YESNO(name, member)                                                                    \
-    {                                                                                          \
-        name, SIM_VALUE_YESNO, false, AT(member)                                               \
-    }
-#define POINT(name, member)                                                                    \
-    {                                                                                          \
-        name, SIM_VALUE_POINT, false, AT(member)                                               \
-    }
-#define COMMITTED                                                                              \
-    {                                                                                          \
-        "committed", SIM_VALUE_POINT, true, offsetof(message, committed)                       \
-    }
+#define AT(member)           offsetof(message, body.as.member)
+#define NUMBER(name, member) {name, SIM_VALUE_NUMBER, false, AT(member)}
+#define YESNO(name, member)  {name, SIM_VALUE_YESNO, false, AT(member)}
+#define POINT(name, member)  {name, SIM_VALUE_POINT, false, AT(member)}
+#define COMMITTED            {"committed", SIM_VALUE_POINT, true, offsetof(message, committed)}
 
 /* clang-format off */
 #define VOTE {POINT("last", vote.last), YESNO("transfer", vote.transfer), \

@@ -1,6 +1,6 @@
 module overlay_vet
 
-go 1.22
+go 1.27
 
 require wavetank v0.0.0
 

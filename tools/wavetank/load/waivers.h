@@ -5,10 +5,8 @@
 #include "tools/wavetank/cli/cmd.h"
 
 #define WAIVE_OPTION                                                                           \
-    {                                                                                          \
-        "waive", 0, "ID", "go on past this broken rule (help waiver); repeatable",             \
-            .repeats = CMD_REPEATABLE                                                          \
-    }
+    {"waive", 0, "ID", "go on past this broken rule (help waiver); repeatable",                \
+     .repeats = CMD_REPEATABLE}
 
 /* Takes them from the command line.  False: one cannot be waived, and that was reported. */
 bool waivers_given(const char *command, const cmd_args *args, int option, check_waivers *out);

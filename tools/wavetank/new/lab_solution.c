@@ -31,14 +31,14 @@ int lab_solution_inspect(const lab_solution *solution, const char *adapter)
         printf("%s", output.at);
     } else if (status == OS_NOT_FOUND) {
         cmd_message("new: Go is not installed, so the solution was not inspected; "
-                    "the next steps need Go 1.22 or newer");
+                    "the next steps need Go 1.27 or newer");
     } else if (refusal) {
         fprintf(stderr, "%.*s\n", (int)(refusal - output.at), output.at);
         code = CMD_USAGE;
     } else {
         fprintf(stderr, "%s", output.at);
         code = cmd_system_failed(
-            "new: cannot run the lab's builder, which needs Go 1.22 or newer");
+            "new: cannot run the lab's builder, which needs Go 1.27 or newer");
     }
     sim_text_free(&output);
     return code;

@@ -10,7 +10,7 @@ SOURCES = my_raft.c raft.c
 HEADERS = raft.h
 LDLIBS =
 
-COMPILE = $(CC) $(CFLAGS) $(LDFLAGS) -std=c17 -I"$(WAVETANK_INCLUDE)"
+COMPILE = $(CC) $(CFLAGS) $(LDFLAGS) -std=c23 -I"$(WAVETANK_INCLUDE)"
 
 my_raft.so: $(SOURCES) $(HEADERS) .flags
 	$(COMPILE) -shared -fPIC -o $@ $(SOURCES) $(LDLIBS)

@@ -271,10 +271,10 @@ impl wavetank::Server for Server {
             let index = match raft.ensure_linearizable(policy).await {
                 Ok(read) => read.index(),
                 Err(error) if lease && leads && error.fatal().is_none() => {
-                    return Err("no_lease".into())
+                    return Err("no_lease".into());
                 }
                 Err(error) if error.forward_to_leader().is_some() => {
-                    return Err("not_leader".into())
+                    return Err("not_leader".into());
                 }
                 Err(error) => return Err(unknown_outcome(&error).into()),
             };

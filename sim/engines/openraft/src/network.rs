@@ -1,15 +1,15 @@
 //! openraft's remote calls as Wavetank's messages.
-use crate::store::{entry_id, Data, Store};
-use crate::{Raft, C};
+use crate::store::{Data, Store, entry_id};
+use crate::{C, Raft};
 
-use futures_util::future::{select, Either};
+use futures_util::future::{Either, select};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::*;
 use openraft::type_config::alias::{LogIdOf, SnapshotOf, VoteOf};
-use serde::{de::DeserializeOwned, Serialize};
+use serde::{Serialize, de::DeserializeOwned};
 use std::{future::Future, pin::pin, time::Duration};
-use wavetank::{object, After, Json, Message, Request};
+use wavetank::{After, Json, Message, Request, object};
 
 pub const MESSAGES: wavetank::Messages = &[
     ("RequestVote", &[("last", "entry")]),

@@ -3,13 +3,13 @@
 //! By default Wavetank's timers decide: when one expires, the adapter sets the library's counter so
 //! that one tick times out. In the mode `ticks` the library counts real ticks. Wavetank's timers then
 //! run a little longer than the library's, so that only a scenario's command fires them.
+use crate::Server;
 use crate::disk::Disk;
 use crate::modes::Random;
-use crate::Server;
 use raft::eraftpb::{Message, MessageType};
 use raft::{Config, RawNode, StateRole};
 use std::ops::Range;
-use wavetank::{now, Answer, Done, Node, Timer};
+use wavetank::{Answer, Done, Node, Timer, now};
 
 const HEARTBEAT_TICKS: u64 = 2;
 

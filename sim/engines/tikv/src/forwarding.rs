@@ -6,8 +6,8 @@
 //! a leader takes each proposal once, and only in the term in which it was sent.
 use crate::Server;
 use protobuf::Message as _;
-use raft::eraftpb::{ConfChangeType, ConfChangeV2, EntryType, Message, MessageType};
 use raft::StateRole;
+use raft::eraftpb::{ConfChangeType, ConfChangeV2, EntryType, Message, MessageType};
 use wavetank::Done;
 
 pub fn is_forwarded(message: &Message) -> bool {

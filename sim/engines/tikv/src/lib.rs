@@ -28,7 +28,7 @@ mod ready;
 mod status;
 
 use clock::Clock;
-use disk::{to_library, Disk};
+use disk::{Disk, to_library};
 use machine::Machine;
 use modes::{Modes, Random};
 use protobuf::Message as _;
@@ -38,7 +38,7 @@ use ready::Work;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
-use wavetank::{now, About, Answer, Done, EntryId, Members, Node, Timer};
+use wavetank::{About, Answer, Done, EntryId, Members, Node, Timer, now};
 
 /// The last submission of an open read.
 #[derive(Default)]

@@ -1,8 +1,8 @@
 //! The library's log lines, in the layout that slog-stdlog and env_logger give them.
-use slog::{Drain, Key, Level, Logger, Never, OwnedKVList, Record, Serializer, KV};
+use slog::{Drain, KV, Key, Level, Logger, Never, OwnedKVList, Record, Serializer};
 use std::collections::BTreeMap;
 use std::fmt::{Arguments, Write as _};
-use std::fs::{create_dir_all, File};
+use std::fs::{File, create_dir_all};
 use std::io::Write as _;
 use std::path::Path;
 use std::sync::Mutex;

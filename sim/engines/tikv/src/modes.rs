@@ -1,6 +1,6 @@
 //! Other legal ways to use the library, and the configuration that follows from a run's options.
 use crate::clock::Ticks;
-use raft::{Config, ReadOnlyOption, NO_LIMIT};
+use raft::{Config, NO_LIMIT, ReadOnlyOption};
 use wavetank::Node;
 
 macro_rules! modes {

@@ -1,8 +1,8 @@
 //! Carries out the library's `Ready`s: writes, messages, reads and committed entries.
+use crate::Server;
 use crate::machine::snapshot_parts;
 use crate::members::names;
 use crate::messages::entry_refs;
-use crate::Server;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType, Snapshot};
 use raft::{Ready, SnapshotStatus};
 use std::collections::VecDeque;

@@ -15,11 +15,7 @@ struct Tiny {
 
 impl Tiny {
     fn vote(&self) -> &str {
-        if self.term > 0 {
-            &self.name
-        } else {
-            ""
-        }
+        if self.term > 0 { &self.name } else { "" }
     }
 }
 

@@ -10,12 +10,12 @@
 #include "tools/wavetank/replay/debugger_view.h"
 
 #define SCREEN_LEGEND                                                                          \
-    "  ┃ leader  ┊ paused  no line: down  ░ cut  * acts  ~~~ folded rows\n"              \
-    "  ●──> message  <╌╌● reply  ●──× lost  ●──= held\n"              \
-    "  > current  • led to the failure  1 2 the facts of the violation\n"                    \
-    "  ! breaks a rule  … before the words of a row: earlier rows are left out\n"            \
+    "  ┃ leader  ┊ paused  no line: down  ░ cut  * acts  ~~~ folded rows\n"                    \
+    "  ●──> message  <╌╌● reply  ●──× lost  ●──= held\n"                                       \
+    "  > current  • led to the failure  1 2 the facts of the violation\n"                      \
+    "  ! breaks a rule  … before the words of a row: earlier rows are left out\n"              \
     "  Nodes: * changed by the current row  2@1 committed  (3@2) not known to be\n"            \
-    "    [4@2] not on disk  ≤9@2 snapshot  ? not recorded\n"                                 \
+    "    [4@2] not on disk  ≤9@2 snapshot  ? not recorded\n"                                   \
     "  The whole run: ╵ a fault or its end  ^ the current event  ! the failure\n"
 
 typedef struct screen screen;

@@ -1,12 +1,12 @@
 //! Three nodes in one process. A remote call takes 1 ms in each direction, and is never repeated.
-use crate::store::{Commands, Store};
 use crate::C;
+use crate::store::{Commands, Store};
 
+use openraft::Config;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::*;
 use openraft::type_config::alias::{SnapshotOf, VoteOf};
-use openraft::Config;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::{future::Future, io, time::Duration};

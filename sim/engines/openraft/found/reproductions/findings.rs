@@ -3,7 +3,7 @@
 mod cluster;
 mod store;
 
-use cluster::{sleep, until, Cluster};
+use cluster::{Cluster, sleep, until};
 use openraft::async_runtime::WatchReceiver;
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::{Config, ReadPolicy, StorageError};

@@ -6,7 +6,6 @@ import (
 	"runtime/metrics"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 )
 
@@ -149,18 +148,14 @@ type timer struct {
 	ticks              chan time.Time // nil if it has an action
 	action             func()
 	delay, due, period time.Duration
-	active             bool   // it is in clock.timers
-	pendingUntil       uint64 // without a delay: the value of settled from which it counts as fired
+	active             bool // it is in clock.timers
 }
 
 // Start is Reset of package time. A period of 0 fires once.
 func (t *timer) Start(delay, period time.Duration) (wasActive bool) {
 	const longestDelay = 1 << 62 // leaves room to add the time
 	wasActive = t.Stop()
-	if t.pendingUntil = 0; delay <= 0 && !t.clock.spins() {
-		if len(t.ticks) == 0 {
-			t.pendingUntil = settled + 1
-		}
+	if delay <= 0 && !t.clock.spins() {
 		t.deliver()
 		return wasActive
 	}
@@ -172,13 +167,12 @@ func (t *timer) Start(delay, period time.Duration) (wasActive bool) {
 	return wasActive
 }
 
-// Stop is that of package time. Even a real timer without a delay needs a moment to fire, so
-// NewTimer(0) with an immediate Reset leaves no tick behind.
+// Stop is that of package time, so it discards an unread tick.
 func (t *timer) Stop() (wasActive bool) {
 	if wasActive = t.active; wasActive {
 		t.remove()
 	}
-	if (discardsUnreadTicks || settled < t.pendingUntil) && len(t.ticks) > 0 {
+	if len(t.ticks) > 0 {
 		<-t.ticks
 		return true
 	}
@@ -213,11 +207,6 @@ func (t *timer) deliver() {
 		t.ticks <- t.clock.now()
 	}
 }
-
-// Since Go 1.23, Stop and Reset discard an unread tick. Until Go 1.26, an older version in the main
-// module's go.mod turns that off.
-var discardsUnreadTicks = !strings.HasPrefix(runtime.Version(), "go1.22") &&
-	!strings.Contains(buildSetting("DefaultGODEBUG"), "asynctimerchan=1")
 
 func buildSetting(key string) string {
 	if info, ok := debug.ReadBuildInfo(); ok {

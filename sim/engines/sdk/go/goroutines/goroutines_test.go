@@ -264,16 +264,12 @@ func TestReadsEndInTheOrderOfTheirTickets(t *testing.T) {
 	equal(t, got, wanted)
 }
 
-func TestATimerWithoutDelayCanBeResetBeforeItFires(t *testing.T) {
-	defer func(old bool) { discardsUnreadTicks = old }(discardsUnreadTicks)
-	discardsUnreadTicks = false
-	for settles := range 2 {
-		instant := &timer{clock: &Clock{}, ticks: make(chan time.Time, 1)}
-		instant.Start(0, 0)
-		settled += uint64(settles)
-		equal(t, instant.Start(time.Second, 0), settles == 0)
-		equal(t, len(instant.ticks), settles)
-	}
+func TestAResetDiscardsAnUnreadTick(t *testing.T) {
+	instant := &timer{clock: &Clock{}, ticks: make(chan time.Time, 1)}
+	instant.Start(0, 0)
+	equal(t, len(instant.ticks), 1)
+	equal(t, instant.Start(time.Second, 0), true)
+	equal(t, len(instant.ticks), 0)
 }
 
 func TestTimersFireInOrderAndATickerSkipsMissedTicks(t *testing.T) {

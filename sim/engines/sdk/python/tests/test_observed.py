@@ -157,7 +157,7 @@ def test_the_disk_follows_any_form_of_log(boot, form):
         terms[dice.randint(max(0, len(terms) - 3), len(terms)) :] = dice.choices(
             [1, 2], k=dice.randrange(4)
         )
-        for slot, entry in zip(slots, log(*terms)):
+        for slot, entry in zip(slots, log(*terms), strict=False):
             slot.term, slot.data = entry["term"], entry["command"].encode()
         shown = {
             "list": log(*terms),
@@ -568,7 +568,7 @@ def test_a_disk_that_is_not_loaded_is_named_without_blaming_the_adapter(boot, lo
     [
         ({"commit": -1}, None, "is -1, but must be a whole number from 0 on; if the log begins at"),
         ({"log": log(1), "first": 2}, None, "begins at index 2, but no snapshot"),
-        ({"log": dict(zip((1, 3), log(1, 1)))}, None, "the indexes [1, 3]"),
+        ({"log": dict(zip((1, 3), log(1, 1), strict=False))}, None, "the indexes [1, 3]"),
         ({}, lambda it: it.apply("1 x"), "storage() has never shown it"),
         ({}, lambda it: it.send(None, "hello"), "send() gets no receiver"),
     ],

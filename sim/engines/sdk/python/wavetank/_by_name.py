@@ -22,7 +22,8 @@ import inspect
 import io
 import pickle
 import sys
-from typing import Any, Callable
+from collections.abc import Callable
+from typing import Any
 
 _MARK = b"by name"
 _LENGTH_BYTES = 4
@@ -152,7 +153,7 @@ class _Writer(pickle.Pickler):
     def reducer_override(self, thing: Any) -> Any:
         kind: type = type(thing)
         if _is_named_tuple(kind):
-            return _whole, (_origin(kind), dict(zip(thing._fields, thing)))
+            return _whole, (_origin(kind), dict(zip(thing._fields, thing, strict=False)))
         if not _is_record(kind):
             return NotImplemented
         sent = dict(getattr(thing, "__dict__", {}))

@@ -28,7 +28,7 @@ class _Pdb(pdb.Pdb):
         return super().stop_here(frame)
 
     def dispatch_opcode(self, frame: FrameType, arg: Any) -> Any:
-        return self.trace_dispatch  # Python 3.14 would stop at each instruction of the binding
+        return self.trace_dispatch  # or pdb would stop at each instruction of the binding
 
     def user_call(self, frame: FrameType, argument_list: Any) -> None:
         if self.has_stopped:
@@ -46,7 +46,7 @@ class _Pdb(pdb.Pdb):
 def stop_in_users_code() -> None:
     debugger = _Pdb()
     debugger.set_trace(sys._getframe(1))
-    debugger.set_step()  # since Python 3.13, it would otherwise stop at an instruction
+    debugger.set_step()  # it would otherwise stop at an instruction
 
 
 def examine(error: Exception) -> None:

@@ -14,8 +14,8 @@ from __future__ import annotations
 
 import enum
 import functools
-from collections.abc import Mapping
-from typing import Any, Callable, NamedTuple
+from collections.abc import Callable, Mapping
+from typing import Any, NamedTuple
 
 from . import Entry, EntryID
 

@@ -8,8 +8,9 @@ import io
 import mmap
 import os
 import sys
+from collections.abc import Callable
 from types import BuiltinFunctionType
-from typing import Any, Callable
+from typing import Any
 
 from . import _own_files
 

@@ -8,8 +8,8 @@ has the entries a b c and the storage now shows a d, that is one append of d at 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
-from typing import Any, Callable, NamedTuple
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, NamedTuple
 
 import wavetank
 

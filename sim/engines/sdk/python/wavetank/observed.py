@@ -35,8 +35,8 @@ import pickle
 import sys
 import traceback
 import zlib
-from collections.abc import Iterable, Mapping
-from typing import Any, Callable, ClassVar, NamedTuple, Protocol, TypeVar
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, ClassVar, NamedTuple, Protocol
 
 import wavetank
 
@@ -56,7 +56,6 @@ from ._writes import Disk, Snapshot, State, Storage
 
 __all__ = ["Adapter", "Memory", "Snapshot", "StateMachine", "Storage", "run"]
 
-_T = TypeVar("_T")
 _ROLES = {
     plain(role): role for role in ("follower", "pre_candidate", "candidate", "leader", "learner")
 }
@@ -266,7 +265,7 @@ def _is_left_unset(error: Exception) -> bool:
     )
 
 
-def _shown(what: str, function: Callable[..., _T], *arguments: Any) -> _T:
+def _shown[T](what: str, function: Callable[..., T], *arguments: Any) -> T:
     """Calls a function that only shows something. An exception in it is the adapter's, unless the
     library's own code raises it, or has not set an attribute."""
     try:
@@ -317,7 +316,7 @@ class _Host(wavetank.Server):
         for action in early or ():
             action()
 
-    def guarded(self, function: Callable[..., _T], *arguments: Any) -> _T:
+    def guarded[T](self, function: Callable[..., T], *arguments: Any) -> T:
         """Remembers a mistake, because a library may catch every exception of a callback."""
         try:
             return function(*arguments)
@@ -325,7 +324,7 @@ class _Host(wavetank.Server):
             self.mistake = self.mistake or mistake
             raise
 
-    def attempt(self, function: Callable[..., _T], *arguments: Any) -> _T | None:
+    def attempt[T](self, function: Callable[..., T], *arguments: Any) -> T | None:
         """After a mistake the run is over, and further exceptions are only its consequences."""
         try:
             return None if self.mistake else self.guarded(function, *arguments)

@@ -1,6 +1,6 @@
 //! The answer to a call, which is written straight into its line.
-use super::storage_errors::{go_on, Outcome};
-use super::value::{put, put_list, same_name, Base64, Data, Hex};
+use super::storage_errors::{Outcome, go_on};
+use super::value::{Base64, Data, Hex, put, put_list, same_name};
 use super::{After, Entry, EntryId, EntryRef, Json, Members, Message, Snapshot, Timer, Value};
 
 /// Stands for the state machine's state. Nodes that have applied the same index must have the same

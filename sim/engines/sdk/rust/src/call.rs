@@ -1,6 +1,6 @@
 //! One call of Wavetank. The frequent calls are read without allocating.
 use super::reader::Reader;
-use super::{base64, json, After, Disk, EntryId, Json, Message, Node};
+use super::{After, Disk, EntryId, Json, Message, Node, base64, json};
 
 use std::borrow::Cow;
 

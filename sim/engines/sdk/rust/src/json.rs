@@ -1,6 +1,6 @@
 //! JSON as a tree, for the values of a message and for the rare calls.
 use super::reader::Reader;
-use super::{base64, Entry, EntryId, EntryRef, Kind, Members, Snapshot, Timer, Value};
+use super::{Entry, EntryId, EntryRef, Kind, Members, Snapshot, Timer, Value, base64};
 
 use std::fmt;
 

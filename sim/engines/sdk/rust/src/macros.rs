@@ -15,7 +15,7 @@ macro_rules! __wavetank_shared_library {
         ///
         /// # Safety
         /// `call` has `length` bytes, and `answer_length` is writable. One thread makes all calls.
-        #[no_mangle]
+        #[unsafe(no_mangle)]
         pub unsafe extern "C" fn wavetank_line(
             call: *const u8,
             length: usize,

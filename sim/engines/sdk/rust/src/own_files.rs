@@ -1,6 +1,6 @@
 //! For a library that keeps its own files: its syncs, and the writes that show what it has.
 use super::value::put;
-use super::{storage_errors, undeclared, Answer, Disk, Entry, EntryId, Snapshot};
+use super::{Answer, Disk, Entry, EntryId, Snapshot, storage_errors, undeclared};
 
 use std::ffi::CString;
 use std::io;
@@ -50,7 +50,7 @@ pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
 /// Sets the file's times, by which Wavetank sees whether it is written again. A store into a memory
 /// map need not change them, so a library with such a map gets no mark.
 fn mark_failed_sync(file: &Path) -> Option<()> {
-    extern "C" {
+    unsafe extern "C" {
         fn utime(path: *const c_char, times: *const [c_long; 2]) -> c_int;
     }
     let run = RUN_FOLDER.lock().ok()?.clone()?;

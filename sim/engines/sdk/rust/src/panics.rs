@@ -1,17 +1,12 @@
 //! Ends the engine at a panic in any thread, with the same text in a program and a shared library.
 use super::{current, storage_errors};
 
+use std::backtrace::Backtrace;
 use std::cell::Cell;
-use std::io::{self, Read, Write};
-use std::os::unix::io::{AsFd, AsRawFd};
-use std::os::unix::net::UnixStream;
+use std::io::{self, Write};
 use std::panic;
 use std::sync::Mutex;
 use std::thread;
-
-extern "C" {
-    pub fn dup2(from: i32, to: i32) -> i32;
-}
 
 /// Wavetank shows the last 4,096 bytes of standard error, which must include the message.
 const STACK_BYTES_MAX: usize = 2500;
@@ -28,15 +23,13 @@ pub fn answer_in_this_thread() {
 /// Installs the hook. The current thread is the one that answers.
 pub fn end_engine_at_panic() {
     static FIRST_PANIC: Mutex<()> = Mutex::new(());
-    let default_hook = panic::take_hook();
     answer_in_this_thread();
     panic::set_hook(Box::new(move |info| {
-        let (thread, payload) = (thread::current(), info.payload());
+        let thread = thread::current();
         let answers = ANSWERS.with(Cell::get);
         let name = if answers { Some("main") } else { thread.name() };
         let location = info.location().map_or(String::new(), ToString::to_string);
-        let message = payload.downcast_ref::<String>().map(String::as_str);
-        let message = message.or_else(|| payload.downcast_ref::<&str>().copied());
+        let message = info.payload_as_str();
         let words = || format!("panicked at {}: {}", short_path(&location), message.unwrap_or(""));
         if answers && storage_errors::take_panic(words) {
             return;
@@ -47,8 +40,8 @@ pub fn end_engine_at_panic() {
         // In `start`, they tell Wavetank whether the adapter alone has failed.
         let is_standard = is_standard_path(&location);
         let needs_stack = is_standard || current::logs() || current::latest().1 == "start";
-        let printed = if needs_stack { backtrace(|| default_hook(info)) } else { None };
-        let printed = printed.unwrap_or_default();
+        let printed =
+            if needs_stack { Backtrace::force_capture().to_string() } else { String::new() };
         let frames = own_frames(&printed);
         // The place is a finding's cause, and two bugs can panic in one standard function.
         let place = match frames.first().filter(|_| is_standard) {
@@ -72,29 +65,6 @@ pub fn fail(report: &str) -> ! {
     std::process::exit(1)
 }
 
-/// std::backtrace needs Rust 1.65, so the stack is taken from the default hook.
-fn backtrace(default_hook: impl FnOnce()) -> Option<String> {
-    std::env::set_var("RUST_BACKTRACE", "1");
-    capture_stderr(default_hook).ok()
-}
-
-fn capture_stderr(print: impl FnOnce()) -> io::Result<String> {
-    let (mut reader, writer) = UnixStream::pair()?;
-    let original = io::stderr().as_fd().try_clone_to_owned()?;
-    // Each piece of a line is a write, so the buffer would be full after a few frames.
-    let reading = thread::Builder::new().spawn(move || {
-        let mut bytes = Vec::new();
-        reader.read_to_end(&mut bytes).map(|_| String::from_utf8_lossy(&bytes).into_owned())
-    })?;
-    // SAFETY: both descriptors are open, and standard error is never closed.
-    unsafe { dup2(writer.as_raw_fd(), 2) };
-    print();
-    // SAFETY: as above.
-    unsafe { dup2(original.as_raw_fd(), 2) };
-    drop(writer);
-    reading.join().unwrap_or_else(|_| Ok(String::new()))
-}
-
 /// Keeps `CRATE/src/…` of an absolute path, so that a report does not depend on the machine.
 fn short_path(path: &str) -> String {
     let crate_end = path.rfind("/src/").filter(|_| path.starts_with('/'));
@@ -114,11 +84,11 @@ struct Frame<'a> {
     place: Option<&'a str>,
 }
 
-/// Reads the default hook's backtrace, the innermost frame first.
+/// Reads a printed backtrace from the panic on, the innermost frame first.
 fn own_frames(printed: &str) -> Vec<Frame<'_>> {
     let mut frames: Vec<Frame> = Vec::new();
-    let backtrace = printed.rsplit_once("stack backtrace:\n").map_or("", |parts| parts.1);
-    for line in backtrace.lines().take_while(|line| line.starts_with(' ')).map(str::trim_start) {
+    let backtrace = printed.lines().skip_while(|line| !line.contains("__rust_end_short_backtrace"));
+    for line in backtrace.map(str::trim_start) {
         match (line.strip_prefix("at "), frames.last_mut()) {
             (Some(path), Some(frame)) => frame.place = Some(path),
             _ => {
@@ -133,7 +103,9 @@ fn own_frames(printed: &str) -> Vec<Frame<'_>> {
         starts.iter().any(|start| name.starts_with(start))
             || frame.place.map_or(name.contains(" as core::slice::"), is_standard_path)
     };
-    let above_binding = frames.into_iter().take_while(|f| !f.name.contains("wavetank::engine::"));
+    let ends = ["wavetank::engine::", "__rust_begin_short_backtrace"];
+    let above_binding =
+        frames.into_iter().take_while(|frame| !ends.iter().any(|end| frame.name.contains(end)));
     above_binding.filter(|frame| !is_standard(frame)).collect()
 }
 

@@ -1,18 +1,19 @@
 //! Connects an engine to Wavetank: by standard input and output, or as a shared library.
-use super::panics::{self, dup2};
-use super::{logs, own_files, About, Engine, Server};
+use super::panics;
+use super::{About, Engine, Server, logs, own_files};
 
 use std::cell::Cell;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::io::AsFd;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::ptr::NonNull;
-use std::sync::mpsc::{channel, Receiver, Sender};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 
-extern "C" {
+unsafe extern "C" {
+    fn dup2(from: i32, to: i32) -> i32;
     fn isatty(file: i32) -> i32;
 }
 

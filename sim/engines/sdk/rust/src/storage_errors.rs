@@ -3,9 +3,9 @@
 //! Each call says how many are due. The store counts them down, and the engine reports them with
 //! the answer. A task that has got one is remembered until its next message or write, because its
 //! panic is then a legal stop of the node, and no crash of the engine.
+use super::Json;
 use super::undeclared::ASKS_FOR_ERRORS;
 use super::value::put;
-use super::Json;
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, MutexGuard, PoisonError};

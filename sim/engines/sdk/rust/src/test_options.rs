@@ -62,7 +62,7 @@ impl Options {
                 "--color" | "-Z" => drop(value()?),
                 "--include-ignored" | "--test" | "-Zunstable-options" => {}
                 _ if name.starts_with('-') => {
-                    return Err(format!("unknown option {name}\n{USAGE}"))
+                    return Err(format!("unknown option {name}\n{USAGE}"));
                 }
                 _ => options.filters.push(argument),
             }

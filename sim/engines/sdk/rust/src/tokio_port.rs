@@ -1,5 +1,5 @@
 //! The disk and the network as the tasks of one node see them.
-use super::{storage_errors, Answer, Message};
+use super::{Answer, Message, storage_errors};
 
 use ::tokio::sync::oneshot;
 use std::collections::{BTreeMap, VecDeque};

@@ -1,9 +1,9 @@
 //! A tokio runtime for one node, which runs only inside Wavetank's calls.
 use super::tokio_port::{Port, Request};
-use super::{now, Answer, Done, Message, Node};
+use super::{Answer, Done, Message, Node, now};
 
 use ::tokio::runtime::{Builder, Runtime};
-use ::tokio::sync::{oneshot, Notify};
+use ::tokio::sync::{Notify, oneshot};
 use ::tokio::time;
 use std::future::Future;
 use std::sync::Arc;

@@ -4,7 +4,7 @@
 //! gets each undeclared call once. The provided method does nothing, and says so. Any other result
 //! ends the run, so no correct run sees an effect of such a call.
 use super::server::unimplemented_call;
-use super::{storage_errors, About, Answer, Done, EntryId, Members, Node, Server, Snapshot};
+use super::{About, Answer, Done, EntryId, Members, Node, Server, Snapshot, storage_errors};
 
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 

@@ -1,5 +1,5 @@
 //! Writes values as JSON, without allocating and without `fmt`.
-use super::{base64, EntryId, EntryRef, Json, Kind, Members};
+use super::{EntryId, EntryRef, Json, Kind, Members, base64};
 
 /// A value of a message; see [`Values::with`](super::Values::with).
 pub trait Value {

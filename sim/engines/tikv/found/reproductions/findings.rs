@@ -1,7 +1,7 @@
 //! Reproductions for raft-rs on its public API and `MemStorage`. Time passes only through `tick`.
 //! Each test asserts the correct behavior, so it fails while the finding exists. Each `control_` passes.
 use protobuf::Message as _;
-use raft::{prelude::*, storage::MemStorage, ReadOnlyOption, StateRole};
+use raft::{ReadOnlyOption, StateRole, prelude::*, storage::MemStorage};
 
 struct Node {
     raw: RawNode<MemStorage>,

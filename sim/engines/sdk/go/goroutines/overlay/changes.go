@@ -1,10 +1,7 @@
 package overlay
 
-// The Go releases for which the table has been tested, as in 1.22.
-const (
-	oldestKnown = 22
-	newestKnown = 27
-)
+// The Go release for which the table has been tested, as in 1.27.
+const knownMinor = 27
 
 // A change replaces the only occurrence of old in a file below GOROOT/src. Without old, new is the
 // whole file. Every line of a changed file keeps its number.

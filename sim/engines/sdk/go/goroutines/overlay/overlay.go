@@ -83,15 +83,14 @@ func (o *Overlay) prepare(version string) error {
 func filesFor(version, sources string, warning *string) (map[string]string, error) {
 	files, err := changed(sources, clockChanges)
 	if err != nil {
-		return nil, fmt.Errorf("%s does not fit: %w; use Go 1.%d to 1.%d", version, err,
-			oldestKnown, newestKnown)
+		return nil, fmt.Errorf("%s does not fit: %w; use Go 1.%d", version, err, knownMinor)
 	}
 	var minor int
 	_, _ = fmt.Sscanf(version, "go1.%d", &minor) // a development version has no number here
 	ordered, err := changed(sources,
 		slices.Concat(orderChanges, threadChanges, raceChanges, fileChanges, lockChanges))
-	if minor < oldestKnown || minor > newestKnown {
-		err = fmt.Errorf("the binding knows Go 1.%d to 1.%d", oldestKnown, newestKnown)
+	if minor != knownMinor {
+		err = fmt.Errorf("the binding knows Go 1.%d", knownMinor)
 	}
 	if err != nil {
 		*warning = fmt.Sprintf("with %s the engine is not repeatable, so runs may differ: %v",

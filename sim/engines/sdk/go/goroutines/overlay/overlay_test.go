@@ -32,11 +32,11 @@ func fittingSources(t *testing.T, without string) string {
 
 func TestAnUnknownGoGetsOnlyTheClock(t *testing.T) {
 	for _, c := range []struct{ version, without, warning string }{
-		{"go1.22.0", "nothing", ""},
+		{"go1.27.0", "nothing", ""},
 		{"go1.27rc1", "nothing", ""},
 		{"go1.99.0", "nothing", "with go1.99.0 the engine is not repeatable"},
-		{"devel", "nothing", "the binding knows Go 1.22 to"},
-		{"go1.26.1", "cheaprandn(", "its runtime/select.go does not have"},
+		{"devel", "nothing", "the binding knows Go 1.27"},
+		{"go1.27.1", "cheaprandn(", "its runtime/select.go does not have"},
 	} {
 		var warning string
 		sources := fittingSources(t, c.without)

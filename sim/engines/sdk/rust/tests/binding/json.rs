@@ -1,5 +1,5 @@
 //! Reading and writing JSON and base64.
-use wavetank::{object, Json};
+use wavetank::{Json, object};
 
 fn random(seed: &mut u64) -> usize {
     *seed = seed.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);

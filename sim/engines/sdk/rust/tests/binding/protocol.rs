@@ -1,7 +1,7 @@
 //! Calls and their answers, as lines.
 use std::cell::RefCell;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use wavetank::{object, About, After, Answer, Digest, Done, Engine, Entry, EntryId, EntryRef};
+use wavetank::{About, After, Answer, Digest, Done, Engine, Entry, EntryId, EntryRef, object};
 use wavetank::{Disk, Json, Kind, Members, Message, Node, Snapshot, Timer};
 
 const START: &str = r#"{"call":"start","node":"n1","now":5,"nodes":["n1","n2"],"members":{"voters":["n1"]},"election":[10,20],"heartbeat":3"#;
