@@ -233,6 +233,30 @@ bool os_libraries_are_separate(void)
 }
 
 #if defined(USE_LINUX_CALLS) && defined(__GLIBC__)
+/* backtrace() uses libgcc's unwinder.  Some builds of that, such as conda-forge's, see only the
+ * libraries of their own namespace, so it is given the tables of the others. */
+static void register_unwind_tables(void *library)
+{
+    void *unwinder = dlopen(LIBGCC_S_SO, RTLD_NOW);
+    void *address = unwinder ? dlsym(unwinder, "__register_frame") : NULL;
+    struct link_map *map;
+    if (!address || dlinfo(library, RTLD_DI_LINKMAP, (void *)&map) != 0)
+        return;
+    void (*register_frame)(void *);
+    memcpy((void *)&register_frame, (const void *)&address, sizeof register_frame);
+    while (map->l_prev)
+        map = map->l_prev;
+    for (; map; map = map->l_next) {
+        struct dl_find_object found;
+        if (!map->l_ld || _dl_find_object(map->l_ld, &found) != 0 ||
+            found.dlfo_link_map != map || !found.dlfo_eh_frame)
+            continue;
+        /* The second word of .eh_frame_hdr is the distance from there to .eh_frame. */
+        int32_t *distance = (int32_t *)found.dlfo_eh_frame + 1;
+        register_frame((char *)distance + *distance);
+    }
+}
+
 /* Each namespace has its own libc, which numbers the keys of pthread_key_create() from 0, but a
  * thread has only one table of their values.  So each libc first uses up the keys of the
  * others.
@@ -251,7 +275,10 @@ static void *load_separately(const char *path)
     namespaces++;
     for (int i = 0; i < namespaces * KEYS_FOR_EACH; i++)
         create_key(&(pthread_key_t){0}, NULL);
-    return dlmopen(id, path, RTLD_NOW | RTLD_LOCAL | RTLD_DEEPBIND);
+    void *library = dlmopen(id, path, RTLD_NOW | RTLD_LOCAL | RTLD_DEEPBIND);
+    if (library)
+        register_unwind_tables(library);
+    return library;
 }
 #else
 static void *load_separately(const char *path)
