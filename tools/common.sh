@@ -103,19 +103,23 @@ need_if_possible() {
     echo "Continuing without: $(missing_packages "$@")"
 }
 
-# need_python_packages [FOLDER REQUIREMENTS] : installs them into a virtual environment, unless it has
-# them, and puts that first in PATH.  The default has those of the tests and the site.
-need_python_packages() {
-    local folder=${1-build-python} requirements=${2-tests/requirements.txt}
-    if ! cmp -s "$requirements" "$folder/requirements.txt"; then
-        say "Installing $requirements into $folder"
-        python3 -m venv --clear "$folder" || return
-        again "$folder/bin/pip" install -q --disable-pip-version-check -r "$requirements" || return
-        cp "$requirements" "$folder/"
-        [ $# -gt 0 ] || touch -c "$ROOT/meson.build" # existing build folders look for pytest again
-    fi
-    export PATH=$ROOT/$folder/bin:$PATH
+# need_environment FOLDER REQUIREMENTS : installs these packages of Python into a virtual
+# environment, unless it has them, and puts that first in PATH.
+need_environment() {
+    (flock 9 && install_environment "$@" 9<&-) 9<"$ROOT/tools/common.sh" || return
+    export PATH=$ROOT/$1/bin:$PATH
 }
+
+install_environment() { # FOLDER REQUIREMENTS
+    ! cmp -s "$2" "$1/requirements.txt" || return 0
+    say "Installing $2 into $1"
+    python3 -m venv --clear "$1" || return
+    again "$1/bin/pip" install -q --disable-pip-version-check -r "$2" || return
+    cp "$2" "$1/"
+    touch -c "$ROOT/meson.build" # existing build folders look for pytest again
+}
+
+need_python_packages() { need_environment build-python tests/requirements.txt; }
 
 # missing_packages PACKAGE… : prints those that are not installed, in one line.
 missing_packages() {

@@ -227,7 +227,7 @@ class Rust(Project):
             }""",
         )
         built = cargo(self.folder, "test", "--no-run", "--test", "scenarios").stderr
-        self.program = self.folder / re.search(r"target/debug/deps/scenarios-\w+", built)[0]
+        self.program = self.folder / re.search(r"target/debug/\S*scenarios-\w+", built)[0]
 
     def words(self, only):
         chosen = ["--exact", only] if only else []

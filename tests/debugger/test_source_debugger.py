@@ -259,7 +259,7 @@ def test_a_signal_leaves_no_process_and_a_usable_terminal(t, plugin, debugger, n
     delivery = at(events_of(t, engine, VOTE), kind="deliver")
     starts_helper = "import subprocess; p = subprocess.Popen(['sleep', '600']); print(hex(255))\n"
     keys = ("python " if debugger == "gdb" else "") + starts_helper
-    steps = [("", prompt), (keys, f"0xff\r\n{prompt}")]
+    steps = [("", prompt), (keys, "0xff\r\n")]
     check_ending(t, number, ["--debug", delivery, "--engine", engine, TRACE], steps)
 
 

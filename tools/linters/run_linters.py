@@ -123,7 +123,7 @@ def checks_of(path: str, tidy: list[str]) -> Iterator[Check]:
         if is_source(path):
             yield Check(["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
                          "--target", "esnext", "--module", "nodenext",
-                         "--typeRoots", "build-lint/node_modules/@types", path],
+                         "--typeRoots", "build-lint/node_modules/@types", "--types", "node", path],
                         fails_on=f"^({re.escape(path)}|error)")
     elif language == "go":
         yield Check(["gofmt", "-d", path], fails_on=".")

@@ -435,8 +435,9 @@ END_TEST
 START_TEST(a_leader_that_no_quorum_can_answer_is_blamed_for_staying)
 {
     use_engine(NO_CHECK_QUORUM);
+    const search_verdict deaf = judge(PAIRED "cut n3 -> n1\ncut n1 -> n2\n" WRITE("1min"));
     ck_assert_str_eq(
-        judge(PAIRED "cut n3 -> n1\ncut n1 -> n2\n" WRITE("1min")).cause,
+        deaf.cause,
         "no progress, while some links are cut: a leader that hears no quorum stays in office");
 }
 END_TEST
@@ -514,7 +515,8 @@ START_TEST(a_shrunk_stale_read_misses_a_write)
                                        .self = &f});
     ck_assert_msg(strstr(f.text.at, "propose ") && !judge(f.text.at).misses_no_write, "%s",
                   f.text.at);
-    ck_assert_str_eq(judge(f.text.at).title, "linearizable");
+    const search_verdict verdict = judge(f.text.at);
+    ck_assert_str_eq(verdict.title, "linearizable");
     sim_text_free(&f.text);
 }
 END_TEST

@@ -95,14 +95,17 @@ impl Server {
     fn raft(&self) -> &Raft {
         self.raft.as_ref().unwrap()
     }
-    fn task<F: Future>(&self, task: impl FnOnce(Raft) -> F) -> impl Future<Output = F::Output> {
+    fn task<F: Future, T: FnOnce(Raft) -> F>(
+        &self,
+        task: T,
+    ) -> impl Future<Output = F::Output> + use<F, T> {
         Seeded::scope(self.store.node.seed, task(self.raft().clone()))
     }
     fn change_members(
         &self,
         how: ChangeMembers<u64, ()>,
         retain: bool,
-    ) -> impl Future<Output = Done> {
+    ) -> impl Future<Output = Done> + use<> {
         let changing = self.changing.clone();
         self.task(move |raft| async move {
             let _changing = changing;
@@ -334,7 +337,7 @@ impl wavetank::Server for Server {
             index(m.snapshot.map(|id| id.index)),
             index(m.purged.map(|id| id.index))
         );
-        for (&id, matched) in m.replication.iter().flatten().filter(|(&id, _)| id != m.id) {
+        for (&id, matched) in m.replication.iter().flatten().filter(|&(&id, _)| id != m.id) {
             let (name, matched) = (self.store.node.name_of(id), matched.map(|id| id.index));
             text += &format!("{name}: matched={}\n", index(matched));
         }
@@ -367,7 +370,7 @@ impl wavetank::Server for Server {
         self.transfer = self.transfer.filter(|(from, _)| *from == vote || !vote.committed);
         answer.transferring(node.name_of(self.transfer.map_or(0, |(_, to)| to)));
         if let (true, Some(progress)) = (leads && metrics.vote == vote, &metrics.replication) {
-            let others = progress.iter().filter(|(&id, _)| id != metrics.id);
+            let others = progress.iter().filter(|&(&id, _)| id != metrics.id);
             answer.matches(others.map(|(&id, at)| (node.name_of(id), at.map_or(0, |at| at.index))));
         }
         if follows && heard {

@@ -129,8 +129,8 @@ func TestActions(t *testing.T) {
 		`"applied","index":2,"term":1,"data":"x","digest":"d"`: func(a *Answer) { a.Applied(EntryID{2, 1}, x, "d") },
 		`"applied","index":2`:                                  func(a *Answer) { a.Applied(EntryID{Index: 2}, nil, "") },
 		`"restored","index":2,"data":"x","digest":"d"`:         func(a *Answer) { a.Restored(2, x, "d") },
-		`"wake","at":2`:      func(a *Answer) { a.WakeAt(1001 * time.Nanosecond) },
-		`"wake","stop":true`: func(a *Answer) { a.StopWake() },
+		`"wake","at":2`:                                        func(a *Answer) { a.WakeAt(1001 * time.Nanosecond) },
+		`"wake","stop":true`:                                   func(a *Answer) { a.StopWake() },
 		`"always","name":"a","holds":false,"detail":"it is 3"`: func(*Answer) {
 			Always("b", true)
 			Always("a", false, "it is ", 3)

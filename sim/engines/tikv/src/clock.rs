@@ -193,10 +193,10 @@ impl Server {
             ticks.next_at = ticks.next_at.min(now() + ticks.length_us); // the clock may go back
             ticks.next_at
         });
-        if let Some(at) = tick.into_iter().chain(jobs).min() {
-            if self.clock.wake.replace(at) != Some(at) {
-                answer.wake_at(at);
-            }
+        if let Some(at) = tick.into_iter().chain(jobs).min()
+            && self.clock.wake.replace(at) != Some(at)
+        {
+            answer.wake_at(at);
         }
     }
 }

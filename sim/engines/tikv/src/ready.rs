@@ -102,10 +102,10 @@ impl Server {
 
     /// Finishes the work of earlier calls, and returns the vote requests that may leave now.
     fn resume(&mut self, answer: &mut Answer) -> Vec<Message> {
-        if self.work.writing.is_empty() {
-            if let Some(ready) = self.work.open.take() {
-                self.advance(answer, *ready);
-            }
+        if self.work.writing.is_empty()
+            && let Some(ready) = self.work.open.take()
+        {
+            self.advance(answer, *ready);
         }
         self.stop_waiting();
         self.report_sent();

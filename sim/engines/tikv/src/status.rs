@@ -19,7 +19,7 @@ impl Server {
         if raft.state != StateRole::Leader {
             return text;
         }
-        let peers: BTreeMap<_, _> = raft.prs().iter().filter(|(&id, _)| id != raft.id).collect();
+        let peers: BTreeMap<_, _> = raft.prs().iter().filter(|&(&id, _)| id != raft.id).collect();
         for (&id, p) in peers {
             text += &format!(
                 "{}: {:?} matched={} next_idx={} paused={} pending_snapshot={} recent_active={} \

@@ -120,7 +120,7 @@ class VirtualLoop(asyncio.BaseEventLoop):
                 task.cancel()
             self.run_until_idle()
         with self._running():
-            for coroutine in [task.get_coro() for task in self._tasks]:
+            for coroutine in filter(None, [task.get_coro() for task in self._tasks]):
                 with contextlib.suppress(Exception):
                     coroutine.close()
         self._tasks.clear()

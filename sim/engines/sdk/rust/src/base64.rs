@@ -19,10 +19,10 @@ pub fn encode(bytes: &[u8], out: &mut Vec<u8>) {
         let bits = u32::from_be_bytes([0, a, b, c]) as usize;
         [DIGITS[bits >> 18], DIGITS[bits >> 12 & 63], DIGITS[bits >> 6 & 63], DIGITS[bits & 63]]
     };
-    let triples = bytes.chunks_exact(3);
-    let (rest, start) = (triples.remainder(), out.len());
+    let (triples, rest) = bytes.as_chunks::<3>();
+    let start = out.len();
     out.resize(start + 4 * triples.len(), 0);
-    for (four, triple) in out[start..].chunks_exact_mut(4).zip(triples) {
+    for (four, triple) in out[start..].as_chunks_mut::<4>().0.iter_mut().zip(triples) {
         four.copy_from_slice(&digits(triple[0], triple[1], triple[2]));
     }
     if let Some(&first) = rest.first() {

@@ -31,7 +31,7 @@ pub fn sync(file: impl AsRef<Path>) -> io::Result<()> {
     undeclared::SYNCS.fetch_or(HAS_FOLDER.load(Relaxed), Relaxed);
     if HAS_FOLDER.load(Relaxed) && storage_errors::take_write_error("sync") {
         mark_failed_sync(file.as_ref());
-        return Err(io::Error::new(io::ErrorKind::Other, "Input/output error"));
+        return Err(io::Error::other("Input/output error"));
     }
     let mut announcer = ANNOUNCER.lock().unwrap_or_else(PoisonError::into_inner);
     if let (true, Some(announce)) = (HAS_STARTED.load(Relaxed), announcer.as_mut()) {
@@ -86,7 +86,7 @@ pub fn end(answer: &mut Answer) {
 
 /// Whether a sync of this call was still without a place.
 pub fn take_unplaced() -> bool {
-    UNPLACED.fetch_update(Relaxed, Relaxed, |count| count.checked_sub(1)).is_ok()
+    UNPLACED.try_update(Relaxed, Relaxed, |count| count.checked_sub(1)).is_ok()
 }
 
 /// What a node has shown of its library since its start.

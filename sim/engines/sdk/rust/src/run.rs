@@ -178,17 +178,21 @@ pub unsafe fn answer_in_process(
             std::process::exit(101); // as the program does
         }
     }
-    let bytes = std::slice::from_raw_parts(call, length);
+    // SAFETY: the caller promises that.
+    let bytes = unsafe { std::slice::from_raw_parts(call, length) };
     let line = match bytes.is_ascii() {
-        true => Ok(std::str::from_utf8_unchecked(bytes)), // the quicker check
+        // SAFETY: ASCII is UTF-8, and quicker to check.
+        true => Ok(unsafe { std::str::from_utf8_unchecked(bytes) }),
         false => std::str::from_utf8(bytes),
     };
     let answer = match (HOST.with(Cell::get), line) {
-        (Host::Loaded(mut engine), Ok(line)) => engine.as_mut().answer_or_fail(line),
+        // SAFETY: the engine is never freed, and only this thread uses it.
+        (Host::Loaded(mut engine), Ok(line)) => unsafe { engine.as_mut() }.answer_or_fail(line),
         (_, Ok(_)) => exit_with("main() has returned without calling wavetank::run()"),
         (_, Err(_)) => exit_with("a call is not UTF-8"),
     };
-    *answer_length = answer.len();
+    // SAFETY: the caller promises that.
+    unsafe { *answer_length = answer.len() };
     answer.as_ptr()
 }
 
@@ -200,7 +204,7 @@ fn exit_with(message: &str) -> ! {
 fn calls() -> Box<dyn BufRead> {
     let mut arguments = std::env::args_os();
     let program = arguments.next().unwrap_or_default().to_string_lossy().into_owned();
-    if arguments.next().map_or(false, |first| first == "--calls") {
+    if arguments.next().is_some_and(|first| first == "--calls") {
         let path = arguments.next().unwrap_or_else(|| exit_with("--calls needs a file"));
         return match File::open(&path) {
             Ok(file) => Box::new(BufReader::new(file)),
