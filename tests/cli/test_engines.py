@@ -53,7 +53,7 @@ def with_stubs(t, stubs, *names):
 @pytest.mark.parametrize("named", [False, True])
 @pytest.mark.parametrize(("engine", "tool", "version"), [
     ("go", "go", "go1.27.0"), ("rust", "cargo", "cargo 1.100.0"), ("java", "javac", "javac 25.0.1"),
-    ("c", "cc", "cc 12.2.0")])
+    ("c", "cc", "cc 16.2.0")])
 def test_a_build_that_fails_with_its_toolchain_exits_with_1(t, engine, tool, version, named):
     stubs = {tool: f'case $* in *version | env*) echo {version} ;; *) echo "no space"; exit 1 ;; esac',
              "python3": "echo Python 3.15.0"}
