@@ -74,8 +74,8 @@ char *sim_arena_text(sim_arena *a, const char *s, size_t len)
 {
     assert(len < SIZE_MAX / 4);
     char *copy = take(a, len + 1);
-    if (len)
-        memcpy(copy, s, len);
+    if (len) /* gcc turns memcpy() into `rep movsb` here, which is slow for short texts */
+        memmove(copy, s, len);
     copy[len] = 0;
     return copy;
 }

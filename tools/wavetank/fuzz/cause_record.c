@@ -176,6 +176,8 @@ static bool is_cause_or_symptom(const char *recorded, const char *cause)
 /* Up to 0.5.0, a step-down could be recorded with a reason that it did not have. */
 static bool has_corrected_step(const char *recorded, const char *cause)
 {
+    if (*recorded != *cause)
+        return false;
     const char *then = strstr(recorded, SEARCH_STEP_SEPARATOR);
     const size_t len = then ? (size_t)(then - recorded) : 0;
     if (!then || strncmp(recorded, cause, len) != 0)
@@ -236,6 +238,8 @@ bool cause_record_is_split(const cause_record *record, const search_verdict *fai
 {
     if (strstr(record->cause, " but has had no storage error since its start"))
         return strstr(failure->cause, " halts without a storage error ") != NULL;
+    if (!*failure->former_cause)
+        return false;
     /* The handler may have moved.  But a record that also resembles the present cause may be
      * that of another bug in the same file. */
     return cause_record_has(record, failure->former_cause) ||
