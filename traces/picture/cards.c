@@ -48,6 +48,7 @@ static bool is_lowered(const card *c)
 static int32_t reach(const layout *l, const arrangement *all, int32_t column, int32_t side,
                      bool staggered)
 {
+    assert(column >= 0);
     const int32_t next = column + side;
     if (next < 0 || next >= l->s->columns_n)
         return (side < 0 ? l->x[column] : l->width - l->x[column]) - PAGE_CLEAR;
