@@ -44,6 +44,13 @@ bool lang_is_operation(uint32_t number)
     return row_of(number)->ops->role == SCENARIO_ROLE_ADMIN;
 }
 
+bool lang_disturbance_restarts(uint32_t number)
+{
+    const char *undo = row_of(number)->ops->undo;
+    return (undo && strstr(undo, "restart")) ||
+           strstr(lang_disturbance_at(number)->line, "restart");
+}
+
 /* Appends the text up to the first of `stops`. */
 static void fill_in(const char *text, const char *stops, uint32_t number, const char *node,
                     sim_text *out)

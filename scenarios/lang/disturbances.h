@@ -33,6 +33,8 @@ typedef struct lang_disturbance {
 const lang_disturbance *lang_disturbance_at(uint32_t number);
 /* Whether it is an operator's command, and no fault. */
 bool lang_is_operation(uint32_t number);
+/* Whether it or its repair has the command `restart`. */
+bool lang_disturbance_restarts(uint32_t number);
 /* These append a text with `node` in the place of NODE.  Only a repair ends with a newline, and
  * a disturbance that does not last has none. */
 void lang_put_disturbance(uint32_t number, const char *node, sim_text *out);

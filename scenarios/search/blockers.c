@@ -330,13 +330,10 @@ static bool holds_entry(const search_traffic *traffic, const sim *t, sim_id memb
 }
 
 /* A client that never gets its answer retries, so the newest entry may just be on its way. */
-static bool may_commit_retries(const sim *t, sim_id leader)
+static bool commits_retries(const search_traffic *traffic, const sim *t, sim_us since)
 {
-    const sim_view *view = sim_view_of(t, leader);
-    sim_entry committed;
-    return sim_engine_of(t)->can & SIM_CAN_ANSWERS && !run_caveats_of(t).has_confirmed &&
-           sim_entry_of(t, leader, view->commit, &committed) && committed.term == view->term &&
-           committed.kind != SIM_ENTRY_NOOP;
+    return traffic->committed > since && sim_engine_of(t)->can & SIM_CAN_ANSWERS &&
+           !run_caveats_of(t).has_confirmed;
 }
 
 /* Follows an entry on its way: it is replicated, committed, known to be, and applied.  For a
@@ -366,10 +363,11 @@ static const search_blocker_info *leader_blocker(const search_traffic *traffic, 
             unapplied |= sim_one(id);
     }
     const sim_set lacking = members & ~holders;
-    if (awaits_commit && is_quorum(t, view, holders))
-        return may_commit_retries(t, leader)
-                   ? NULL
-                   : commit_blocker(traffic, t, leader, holders, since);
+    const bool has_quorum = is_quorum(t, view, holders);
+    if (awaits_commit && (has_quorum || !all_must_apply) && commits_retries(traffic, t, since))
+        return NULL;
+    if (awaits_commit && has_quorum)
+        return commit_blocker(traffic, t, leader, holders, since);
     if ((awaits_commit || all_must_apply) && lacking)
         return replication_blocker(&traffic->nodes[sim_next(lacking, 0)], since);
     if (all_must_apply && uninformed)
@@ -451,6 +449,11 @@ void search_traffic_observe(search_traffic *traffic, const sim *cluster, const s
     if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER) {
         traffic->elected = traffic->look.at = e->at;
         traffic->look.leader = e->node;
+    }
+    if (e->kind == SIM_EVENT_REQUEST && e->node &&
+        sim_view_of(cluster, e->node)->commit > traffic->commit) {
+        traffic->commit = sim_view_of(cluster, e->node)->commit;
+        traffic->committed = e->at;
     }
     if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_DELIVER)
         search_steps_observe(&traffic->steps, cluster, e);

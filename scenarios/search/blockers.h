@@ -29,6 +29,8 @@ typedef struct search_traffic {
         bool is_match_optional;
     } types[32];
     search_steps steps;
+    uint64_t commit;  /* the highest commit index that a request has met */
+    sim_us committed; /* when that has last risen */
     /* At most once a second, the leader that was elected last gets a look: what would block a
      * probe now? A blocker lasts if two looks in a row see it, with the same `progress`. */
     struct search_look {

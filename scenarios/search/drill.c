@@ -45,6 +45,9 @@ static bool suits(const search_drill *drill, uint32_t number, act_kind kind)
     if (sim_engine_cannot(sim_engine_used(), d->need) ||
         (d->need == SIM_NEEDS_ASYNC_WRITES && disk.has_files && !disk.reports_syncs))
         return false;
+    if (sim_engine_cannot(sim_engine_used(), SIM_NEEDS_RESTART) &&
+        lang_disturbance_restarts(number))
+        return false;
     return kind == ANY_ACT || (kind == FAULT && !lang_is_operation(number)) ||
            (kind == SILENCE && d->silences) || (kind == SURE_REQUEST && d->must_succeed);
 }

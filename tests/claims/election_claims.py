@@ -335,6 +335,15 @@ def candidate_gave_up(c, role, why, at):
     return end["to"] == role and at.has(end) and is_reason(c, end, why)
 
 
+@reason("a vote of another term", r"the reply of <n> grants its vote in term <k>")
+def vote_of_other_term(c, voter, term):
+    own_terms = {c.run.state(node, c.now).term for node in c.callers}
+    replies = c.find("send", voter, type="RequestVoteReply", to=c.callers)
+    return term not in own_terms and any(
+        e["term"] == term and e.get("granted") == "yes" for e in replies
+    )
+
+
 @reason("no vote request", r"no vote request has been sent(?: to <ns>)? yet")
 def no_vote_request(c, peers):
     return not any(

@@ -5,7 +5,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import PROGRAM, ROOT
+from harness import PROGRAM, ROOT, built
+from waiting_claims import checker
 
 sys.path.append(str(ROOT))
 from tests.engines import designs
@@ -62,6 +63,7 @@ def test_a_library_without_a_disk_is_not_restarted(t):
     mine = edited(t, forgets, NO_RESTARTS)
     t.wavetank("check", *mine).expect(0, out=["restarts, ", "has `restarts` in `cannot`"])
     t.wavetank("fuzz", *mine, "--seeds=1..6", "-j1").expect(0, out=["6 judged", "restarts, "])
+    t.wavetank("fuzz", *mine, "--seeds=74..74").expect(0, out="1 judged")  # an availability run
 
 
 @pytest.mark.slow
@@ -76,7 +78,29 @@ def test_a_vote_counts_only_in_its_term(t):
     loses += "            message = message._replace(term=0)\n"
     mine = edited(t, ("main.py", receives, loses + receives))
     t.wavetank("check", "-q", *mine).expect(1, out="the replies grant them in term 0")
-    t.wavetank("run", *mine, t.scenario("x.scenario", WRITE)).expect(1, not_out="votes of a quorum")
+    t.wavetank("run", *mine, t.scenario("x.scenario", WRITE)).expect(
+        1, out="the reply of n2 grants its vote in term 0", not_out="votes of a quorum"
+    )
+    assert not checker.problems(built("tests/print_claims"), [t.path("out/json/x.trace.jsonl")])
+
+
+@pytest.mark.slow
+def test_check_names_a_waiver_that_only_its_random_runs_need(t):
+    commits = "        self._commit_up_to(min(m.commit, match))\n"
+    early = "        if len(self.voters) <= 3 and m.entries and m.entries[-1].term == m.term:\n"
+    early += "            self._commit_up_to(match)  # this node and its leader are a majority\n"
+    mine = edited(t, python(commits, commits + early))
+    t.wavetank("check", *mine).expect(0, out="accept it with --waive follower_commit_is_bounded")
+
+
+@pytest.mark.slow
+@needs_go
+def test_retries_of_an_unanswered_write_do_not_accuse_the_leader(t):
+    ticket = "func (s *server) ProposeWithTicket(_ uint64, d []byte) error { return s.Propose(d) }"
+    edit = "main.go", "\nfunc main() {", f"\n{ticket}\n\nfunc main() {{"
+    t.wavetank("fuzz", *engine(t, Variant("go", "", [edit])), "-j1", "--seeds=1..6").expect(
+        1, out="answers", not_out=["again and again", "does not commit"]
+    )
 
 
 def test_a_default_check_says_how_to_turn_it_off(t):

@@ -80,6 +80,14 @@ def test_a_wiped_disk_excuses_only_what_it_can_have_caused(t):
     t.wavetank("run", t.scenario("x.scenario", text)).expect(1, out=OUTDATED)
 
 
+@pytest.mark.parametrize("history", ["", "elect n2\nconverge\n"], ids=["empty", "used"])
+def test_no_wiped_disk_excuses_an_early_acknowledgment_of_another_node(t, history):
+    needs_bugs(t)
+    text = f"cluster 3\nbug reply_before_durable\n{history}crash n3\nrestart n3 wiped\nelect n1\n"
+    text += 'converge\nhold disk n2\npropose n1 "add 1"\ndeliver n1 -> n2\n'
+    t.wavetank("run", t.scenario("x.scenario", text)).expect(1, out="! n2 acknowledges entry")
+
+
 def test_a_known_file_hides_the_steps_that_it_names(t):
     harm = (
         "cluster 2\ntimeout n2\ncrash n2\nrestart n2\ntimeout n1\nsettle\n"

@@ -7,15 +7,22 @@
  * The rules of terms and votes compare a node's step only with its own state and its input.  A
  * correct node keeps them whatever it has been told, so the fault excuses only the step in
  * which it strikes.  For example, if n1 was wiped and n2 has heard of it since, n2 must still
- * refuse a candidate whose log is behind its own. */
+ * refuse a candidate whose log is behind its own.  Nor may n2 acknowledge an entry before its
+ * own disk has it. */
 #include "traces/conduct/review.h"
 #include "traces/model/scripted_steps.h"
 
-static bool replaces_data(const trace_event *e)
+static bool has_stored_anything(const trace_node *n)
+{
+    return n->term || n->last.index;
+}
+
+static bool replaces_data(const review *r, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_RESTART)
-        return e->as->lifecycle.how_id == SIM_HOW_WIPED || e->as->lifecycle.backup ||
-               e->as->lifecycle.forced;
+        return e->as->lifecycle.backup || e->as->lifecycle.forced ||
+               (e->as->lifecycle.how_id == SIM_HOW_WIPED &&
+                has_stored_anything(review_node(r, e->node_id)));
     const sim_disk_op op = trace_disk_op(e);
     return (op == SIM_DISK_OP_TORN || op == SIM_DISK_OP_DAMAGED) && !e->as->disk.write;
 }
@@ -35,7 +42,7 @@ void excuses_follow(review *r, const trace_event *e)
         r->messages[e->seq].misleads = e->as->message.forged ? is_forgery(e) : s->is_misled;
     } else if (trace_is_heard(e)) {
         s->is_misled |= r->messages[trace_send_of(r->t, e)->seq].misleads;
-    } else if (replaces_data(e)) {
+    } else if (replaces_data(r, e)) {
         s->is_misled = s->has_lost_data = true;
         s->sent_term_max = s->bound_term = 0;
         s->dropped_vote = NULL;
@@ -53,12 +60,19 @@ static bool needs_only_own_state(conduct_rule rule)
            rule == FIGURE_2_candidate_names_its_log || rule == FIGURE_2_leader_needs_quorum;
 }
 
+/* A leader counts the copies of others too, and after a loss the node's disk is uncertain. */
+static bool concerns_only_own_disk(const review *r, const server *s, conduct_rule rule)
+{
+    return rule == FIGURE_2_entries_are_saved && !s->has_lost_data &&
+           review_node(r, s->id)->role_id != SIM_LEADER;
+}
+
 bool excuses_cover(const review *r, const server *s, conduct_rule rule)
 {
     if (!s->is_misled)
         return false;
     const trace_event *input = s->reaction.input;
-    if (!needs_only_own_state(rule) || !input)
+    if (!input || !(needs_only_own_state(rule) || concerns_only_own_disk(r, s, rule)))
         return true;
     if (input->kind == SIM_EVENT_DELIVER)
         return is_forgery(trace_send_of(r->t, input));

@@ -81,6 +81,25 @@ static sim_set possible_votes(const inquiry *q, sim_id id)
     return votes;
 }
 
+/* Such a vote does not count.  "" if the latest campaign has got none. */
+static const char *votes_of_other_term(inquiry *q, sim_id id, sim_set peers)
+{
+    const trace_campaign *c = wait_elector(q, id)->campaign;
+    for (sim_id peer = 0; c->term && !q->t->foreign && (peer = sim_next(peers, peer));) {
+        const trace_call *call = wait_latest_call(q, id, peer, TRACE_CALL_VOTE);
+        if (!call || call->campaign != c || !trace_message_arrived(call->reply))
+            continue;
+        const trace_envelope *reply = trace_envelope_of(call->reply.send);
+        if (reply->rpc != TRACE_RPC_VOTE || reply->answer != TRACE_YES ||
+            reply->head.term == c->term)
+            continue;
+        wait_cite(q, call->reply.send);
+        return wait_format(q, "the reply of %s grants its vote in term %" PRIu64,
+                           wait_name(q, peer), reply->head.term);
+    }
+    return "";
+}
+
 /* What has become of its recent vote requests to the voters of possible_votes(); "" if nothing
  * is known against them. */
 static const char *election_result(inquiry *q, sim_id id)
@@ -92,8 +111,10 @@ static const char *election_result(inquiry *q, sim_id id)
     const char *text =
         wait_replies(q, id, peers, TRACE_CALL_VOTE, first->seq - 1, NULL, &unasked);
     wait_cite(q, c->stood);
-    if (*text || !unasked)
+    if (*text)
         return text;
+    if (!unasked)
+        return votes_of_other_term(q, id, peers);
     const bool asked = c->calls || c->first->calls;
     if (!q->t->foreign)
         return wait_format(q, "no vote request has been sent%s%s yet%s", asked ? " to " : "",

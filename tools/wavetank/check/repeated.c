@@ -160,6 +160,7 @@ bool try_random_runs(trial *a)
         }
         if (result == VERDICT_VIOLATION && !h->has_violation)
             remark_on_violation(h, &a->remark);
+        a->session->has_waivable_violation |= h->has_violation;
         h->ends[h->runs] = h->n;
         h->digests[h->runs] = h->run.digest;
     }

@@ -22,8 +22,8 @@ typedef struct session {
     struct history *random_runs; /* see repeated.c; NULL before that trial */
     size_t right, wrong, left_out;
     bool has_tried_correction;
-    bool has_waivable_violation;
-    not_judged_set shown; /* by the runs so far */
+    bool has_waivable_violation; /* or any violation in a random run */
+    not_judged_set shown;        /* by the runs so far */
     sim_text contradiction;
     tally waivers; /* only its waived rules, and the runs that broke them */
 } session;
