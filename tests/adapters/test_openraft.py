@@ -225,3 +225,11 @@ def test_a_restart_knows_each_leaders_entries_from_the_stores_own_list(t):
         elect n3; section "n3 sends from its list"; isolate n1; propose n3 "add 4"; settle; heal
         await all state "7" within 5s; expect all log "1@1 2@1 3@2 4@2 5@3 6@3" """
     check_cases(t, engine(), {"restarts": story})
+
+
+def test_a_leaders_own_entry_is_not_that_of_another_leader_of_its_term(t):
+    story = """cluster 3; seed 393; option modes ticks; tolerant; preset elected n1; advance 24ms
+        hold persisted n2; advance 26ms; propose n1 "add 1"; timeout n3; hold n1 -> n2; settle
+        isolate n2; release persisted n2; heal; release n1 -> n2
+        request ada "add 1"; advance 2s; expect n2 leader term 3"""
+    check_cases(t, engine(), {"two_leaders": story})

@@ -48,6 +48,11 @@ def test_a_correct_design_passes(t, name):
 
 
 @pytest.mark.slow
+def test_a_relay_may_pass_on_a_commit_index_that_it_has_only_heard(t):
+    t.wavetank("fuzz", *engine(t, DESIGNS["relays"]), "--seeds=1000383..1000383").expect(0)
+
+
+@pytest.mark.slow
 def test_all_waivers_are_named_at_once_and_hold_in_check(t):
     mine = engine(t, DESIGNS["no_stored_vote"])
     waivers = [f"--waive {name}" for name in DESIGNS["no_stored_vote"].waivers]

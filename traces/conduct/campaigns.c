@@ -90,7 +90,7 @@ static bool may_relay(const review *r, const server *s, const trace_envelope *m)
 {
     const trace_node *n = review_node(r, s->id);
     const trace_fields f = trace_fields_of(m);
-    return m->head.term == n->term && f.commit <= n->commit &&
+    return m->head.term == n->term && f.commit <= sim_max(n->commit, s->heard_commit) &&
            (f.end <= n->snapshot.index || logs_was_offered(r, s, f.end));
 }
 

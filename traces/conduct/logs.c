@@ -134,9 +134,12 @@ static bool find_offered_previous(const server *s, sim_entry_id entry, sim_entry
     return false;
 }
 
-/* Whichever request the node handles here, an entry has only one predecessor. */
+/* Whichever request the node handles here, an entry has only one predecessor.  But if a term
+ * can have several leaders, index and term do not identify the entry. */
 static void judge_late_match(review *r, server *s, const trace_event *e)
 {
+    if (r->t->header.leaders_ordered_by_node)
+        return;
     const sim_entry_id entry = {e->as->append.index, e->as->append.entries[0].term};
     sim_entry_id offered, own = {.index = entry.index - 1};
     if (!find_offered_previous(s, entry, &offered) ||
