@@ -243,6 +243,8 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
     case SIM_EVENT_DUPLICATE:
     case SIM_EVENT_HOLD:
         return NULL;
+    default:
+        break;
     }
     return node && s->column_of[node] >= 0 ? read_node(s, e, node, before) : NULL;
 }

@@ -103,7 +103,7 @@ typedef struct pool_client {
 
 /* Runs until no work is left, or until an interrupt.  Returns false and sets errno if work is
  * left because no process can be started.  If only some cannot, the others do the work. */
-bool pool_run(const pool_client *p);
+bool pool_run(const pool_client *client);
 /* Prints why pool_run() has just returned false.  Returns CMD_SYSTEM. */
 int pool_report_refusal(void);
 /* Appends a sentence about a loss that is not the engine's.  `during`: "while shrinking". */
