@@ -621,7 +621,8 @@ def test_a_recording_is_explored_by_its_events(t):
     b.wait(RESULT)
     check(b.value("$('scenario').hidden && !$('events').hidden"), "there is no scenario to show")
     rows = b.value("document.querySelectorAll('#list .event').length")
-    b.click("#list .event:nth-child(3)")
+    # The first redraw replaces the rows, and could come between a press and its release.
+    b.value("document.querySelector('#list .event:nth-child(3)').click()")
     check(rows > 5 and b.value("at") == 2, (rows, b.value("at")))
     check(not b.problems, b.problems)
 
