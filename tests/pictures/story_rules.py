@@ -75,7 +75,7 @@ class Messages:
                 fitting = [e for e in ends if not self.objections(e, label, reaction)]
                 own = [e for e in fitting if e["seq"] >= seq] or fitting[-1:]
                 # The row of a cause has the number of its effect.
-                is_cause = not any(e["seq"] == seq for e in self.events[seq - 1 :][:1] if "id" in e)
+                is_cause = self.events[seq - 1]["kind"] not in ("deliver", "drop")
                 earlier = [e for e in fitting if e["seq"] < seq and e["seq"] not in self.told]
                 own = earlier[-1:] if is_cause and earlier else own
                 self.require("a message fits the row", own, text, sender, receiver)

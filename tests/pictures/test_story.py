@@ -162,11 +162,66 @@ def test_a_folder_and_a_summary_have_no_story(t):
             "isolate n3\nadvance 5ms\ncut n1 -> n2\nadvance 60ms\nheal\n",
             "n3 is cut off\ncut: n1 → n2\n",
         ),
+        (
+            "crash n1\nelect n2\nrestart n1\n",
+            "RequestVote n2 → n3 T2 last 1@1 · n3 votes for n2\nn2 leads term 2",
+        ),
+        (
+            "isolate n3\ntimeout n3\nsettle\nheal\nelect n2\n",
+            "n3 stands in term 2\nRequestVote n3 → n1 n2 T2 last 1@1 · lost: cut",
+        ),
+        (
+            'propose n1 "add 50"\ndrop n1 -> n3\nsettle until AppendEntriesReply\ndrop n2 -> n1\n'
+            "heartbeat n1\nsettle\n",
+            'AppendEntriesReply n2 → n1 ok match 2 · write "add 50" (2@1): ok',
+        ),
+        (
+            'hold n2 n3 -> n1\npropose n1 "add 50"\npropose n1 "add 60"\nsettle\nheartbeat n1\n'
+            "settle\ndrop n2 n3 -> n1\nrelease n2 n3 -> n1\nheartbeat n1\nsettle\n",
+            'n2 → n1 ok match 3 was held ~ · 2 writes "add 50", "add 60" (2@1…3@1): ok',
+        ),
+        (
+            "cut n2 -> n1\nadvance 120ms\nheal\n",
+            "cut: n2 → n1\nAppendEntriesReply n2 → n1 ok match 1 · lost: cut\nthe network heals",
+        ),
+        (
+            'disk n3 slow 40ms\npropose n1 "add 50"\nadvance 45ms\n',
+            'AppendEntriesReply n2 → n1 ok match 2 · write "add 50" (2@1): ok',
+        ),
+        ('read n2 "get"\nsettle\n', "ReadIndex n2 → n1 ~ ReadIndexReply n1 → n2 read index 1"),
+        (
+            'propose n1 "add 50"\ndeliver n1 -> n2\ndrop n1 -> n3\ndrop n2 -> n1\n',
+            "dropped: AppendEntries n1 → n3\ndropped: AppendEntriesReply n2 → n1\n",
+        ),
     ],
 )
 def test_a_message_that_matters_has_a_row(t, lines, wanted):
     told = story(t, LED + lines + ROUTINE)
     assert re.search(".*".join(map(re.escape, wanted.split(" ~ "))), told, re.S), told
+
+
+def test_a_split_vote_shows_who_stands_when_and_the_granted_votes(t):
+    lines = (
+        "cluster 4\nhold n1 n3 -> n2 n4\nhold n1 <-> n3\ntimeout n1\nsettle\ntimeout n3\n"
+        "release n1 -> n2\nrelease n3 -> n4\nsettle\nrelease n1 -> n4\nrelease n3 -> n2\nsettle\n"
+        "release n1 <-> n3\nsettle\nelect n3\n"
+    )
+    told = story(t, lines + ROUTINE)
+    assert "n1 stands in term 1\n" in told and "n3 stands in term 1\n" in told
+    assert "RequestVoteReply n2 → n1 granted T1" in told
+    assert "RequestVoteReply n4 → n3 granted T1" in told
+    assert re.search(r"RequestVote n3 → n1 n2 T2 .*\nn3 leads term 2", told), told
+
+
+def test_the_first_election_and_a_plain_write_stay_folded(t):
+    told = story(t, LED + ROUTINE)
+    assert "RequestVote" not in told and "AppendEntries" not in told
+
+
+def test_a_copy_stands_below_the_refusal_that_precedes_it(t):
+    lines = 'isolate n3\npropose n1 "add 50"\nsettle\nheal\npropose n1 "add 60"\nsettle\n'
+    told = story(t, LED + lines + ROUTINE)
+    assert re.search(r'writes "add 60" to n2:.*n3 → n1 refused.*n3 appends 2@1…3@1', told, re.S)
 
 
 def test_a_preparation_leaves_one_row_and_a_failure_stands_out(t):

@@ -132,6 +132,15 @@ void episode_list_led_terms(episode_survey *s)
     qsort(s->led, s->led_n, sizeof *s->led, sim_order_of_u64);
 }
 
+/* A story's reader takes the time of a row for that of each node in it.  A brief story shows no
+ * times. */
+static bool would_mislead(const episode_survey *s, const trace_episode *others,
+                          const trace_campaign *c)
+{
+    return s->story && !s->story->is_brief &&
+           others->first->at_us / 1000 != c->stood->at_us / 1000;
+}
+
 /* Returns the place of the episode that tells this campaign.  A node that keeps trying adds to
  * its own episode, and others join one that is still open; else a new one is added. */
 static size_t find_or_add_episode(episode_survey *s, const trace_campaign *c)
@@ -144,7 +153,8 @@ static size_t find_or_add_episode(episode_survey *s, const trace_campaign *c)
     const size_t own = s->electors[c->node].campaigns;
     if (own && own >= earliest)
         return own;
-    if (episode_if_open(s, s->campaigns_place) && s->campaigns_place >= earliest)
+    const trace_episode *others = episode_if_open(s, s->campaigns_place);
+    if (others && s->campaigns_place >= earliest && !would_mislead(s, others, c))
         return s->campaigns_place;
 
     trace_episode *added = episode_add(s, TRACE_EPISODE_CAMPAIGNS, c->stood);
@@ -182,6 +192,7 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
     trace_episode *episode = episode_at(s, place);
     episode->nodes |= sim_one(c->node);
     episode->count++;
+    episode->term.has_votes_below |= episode_tells_campaign(s, c);
     if (result.awaited || result.is_unsent)
         episode->term.undecided++;
     for (int i = 0; i < TRACE_SETBACK_COUNT; i++)

@@ -185,6 +185,21 @@ static bool is_tampering(const episode_survey *s, const trace_event *e)
            (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT);
 }
 
+/* A story draws each message that the script drops.  A row has arrows only from one sender or
+ * to one receiver, and their type decides whether they are dashed. */
+static bool would_lose_arrows(const episode_survey *s, const trace_episode *drops,
+                              const trace_event *e)
+{
+    if (!s->messages || s->has_load || e->kind != SIM_EVENT_DROP)
+        return false;
+    const trace_envelope *m = trace_envelope_of(e);
+    sim_set receivers = sim_one(m->head.to);
+    for (sim_id id = 0; (id = sim_next(drops->nodes, id));)
+        receivers |= drops->fault.links[id - 1];
+    const bool has_hub = drops->nodes == sim_one(m->head.from) || sim_count(receivers) == 1;
+    return !has_hub || !is_same_text(drops->fault.type, m->type);
+}
+
 static void read_message(episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
@@ -199,7 +214,8 @@ static void read_message(episode_survey *s, const trace_event *e)
     }
     const bool ends = e->kind == SIM_EVENT_HOLD && e->as->message.released;
     trace_episode *episode = episode_if_last(s, TRACE_EPISODE_MESSAGES);
-    if (episode && episode->first->kind == e->kind && episode->fault.ends == ends) {
+    if (episode && episode->first->kind == e->kind && episode->fault.ends == ends &&
+        !would_lose_arrows(s, episode, e)) {
         episode->count++;
         episode->fault.type =
             is_same_text(episode->fault.type, m->type) ? m->type : NULL; /* if all agree */

@@ -167,13 +167,19 @@ static bool transfer_the_same(const trace_episode *a, const trace_episode *b)
 /* Lets `into` tell `next` too.  False: they are not similar, and nothing has changed. */
 static bool try_to_join(trace_episode *into, const trace_episode *next, bool is_busy)
 {
-    if (into->kind != next->kind || into->matters || next->matters ||
-        into->is_told_above != next->is_told_above)
+    if (into->kind != next->kind)
         return false;
-    if (is_request(into) && fare_alike(into, next, is_busy)) {
+    if (is_request(into)) {
+        /* An outcome that names a reply takes only those that the same event tells. */
+        const bool has_other_cause =
+            next->message || (into->message && into->first != next->first);
+        if (has_other_cause || !fare_alike(into, next, is_busy))
+            return false;
         join_request(into, next);
         return true;
     }
+    if (into->matters || next->matters || into->is_told_above != next->is_told_above)
+        return false;
     if (into->kind == TRACE_EPISODE_SNAPSHOTS && into->log.is_ordered == next->log.is_ordered) {
         join_snapshot(into, next);
         return true;
@@ -312,8 +318,8 @@ static bool tells_loss(const trace_episode *x)
 }
 
 /* An outcome stands apart from its write to keep the order of answers, which a busy stretch
- * does not show.  So it goes back into the write's episode, if that is in the stretch and
- * neither tells of a loss. */
+ * does not show.  So it goes back into the write's episode, if that is in the stretch, neither
+ * tells of a loss, and the outcome names no message. */
 static void merge_outcome(trace_episodes *all, stretch busy, trace_episode *outcome)
 {
     /* An answer may follow a commit that has gone back already. */
@@ -321,7 +327,8 @@ static void merge_outcome(trace_episodes *all, stretch busy, trace_episode *outc
     if (previous && previous->is_removed)
         outcome->follows = previous->follows;
     trace_episode *write = predecessor(all, busy, outcome);
-    if (!write || write->is_removed || tells_loss(write) || tells_loss(outcome))
+    if (!write || write->is_removed || tells_loss(write) || tells_loss(outcome) ||
+        outcome->message)
         return;
     if (outcome->asked.fate == TRACE_FATE_COMMITTED) {
         write->asked.fate = TRACE_FATE_COMMITTED;

@@ -6,12 +6,18 @@
  *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
  *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
  *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
- *     refusal    it is a reply that says no; not in a run with a load, which has many
  *     lost       a request of the script has caused it, and still waits at the next fault
- *     rare       it is a request other than a vote, an append or a snapshot, such as TimeoutNow
+ *     cut        it is the first that a cut takes on its link
  *
- * A step-down, a repair or an installation names the message that causes it, in its own
- * episode.
+ * A run with a load has too many of the following, so they count only in other runs:
+ *
+ *     refusal    it is a reply that says no
+ *     disk       it acknowledges entries while some disk is slow or held
+ *     rare       it is no vote, append or snapshot, and no reply to one, such as TimeoutNow
+ *     campaign   it belongs to a campaign that fails, or asks for a vote that elects a leader
+ *
+ * A step-down, a repair, an installation or the late outcome of a request names the message
+ * that causes it, in its own episode.
  *
  * A *chapter* ends at each fault, election and section.  Within one, a link shows each kind of
  * message once and counts the others, unless they are named or evidence. */
@@ -38,12 +44,20 @@ typedef struct told_kind { /* of message, on one link */
     trace_episode_message *message;
 } told_kind;
 
+typedef enum campaign_part : uint8_t { /* what a message is to a campaign */
+                                       PART_ROUTINE,
+                                       PART_OF_FAILURE,
+                                       PART_OF_VICTORY,
+} campaign_part;
+
 typedef struct message_survey {
-    bool has_load;
-    bool *was_held;                /* by the position of a send */
-    trace_episode_message **told;  /* by the seq of a delivery or a drop; or NULL */
-    const trace_event *next_fault; /* the first after the event that was last asked about */
-    size_t chapter;                /* the place of the episode that begins it */
+    sim_set
+        cut_before[SIM_NODES_MAX + 1]; /* by sender: the links on which a cut has taken one */
+    campaign_part *parts;              /* by the position of a send */
+    bool *was_held;                    /* by the position of a send */
+    trace_episode_message **told;      /* by the seq of a delivery or a drop; or NULL */
+    const trace_event *next_fault;     /* the first after the event that was last asked about */
+    size_t chapter;                    /* the place of the episode that begins it */
     size_t places_seen;
     sim_pool *pool;
     sim_map kinds; /* of told_kind */
@@ -125,6 +139,20 @@ static bool has_waited_for_disk(const episode_survey *s, const trace_event *e)
                        (is_slow && send->at_us - request->at_us > LATE_US));
 }
 
+/* Which nodes acknowledge an entry, and in which order, is what such a fault changes. */
+static bool acknowledges_during_disk_fault(const episode_survey *s, const trace_event *e)
+{
+    const trace_envelope *m = trace_envelope_of(e);
+    if (m->rpc != TRACE_RPC_APPEND || m->answer != TRACE_YES ||
+        trace_fields_of(m).match <= episode_node(s, m->head.to)->commit)
+        return false;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(s->t->header.nodes_n), id));)
+        if (trace_model_fault(s->model, TRACE_FAULT_DISK_SLOW, id, 0) ||
+            trace_model_fault(s->model, TRACE_FAULT_DISK_HELD, id, 0))
+            return true;
+    return false;
+}
+
 /* A snapshot's reply says no until the last chunk has arrived. */
 static bool is_refusal(const trace_envelope *m)
 {
@@ -160,25 +188,66 @@ static bool leaves_request_waiting(const episode_survey *s, const trace_event *d
            fault_after(s, drop) < r->outcome;
 }
 
+static void mark_part(const episode_survey *s, const trace_event *send, campaign_part part)
+{
+    if (send)
+        s->messages->parts[trace_envelope_of(send)->send] = part;
+}
+
+/* The row of an election draws the winner's votes, so only the requests for them are marked.  A
+ * brief story has room only for the answers that a loser gets. */
+static void mark_campaign(const episode_survey *s, const trace_campaign *c)
+{
+    for (const trace_call *call = c->calls; call; call = call->of_campaign) {
+        const trace_envelope *asked = trace_envelope_of(call->request.send);
+        if (!c->won)
+            mark_part(s, call->reply.send, PART_OF_FAILURE);
+        if (s->story->is_brief)
+            continue;
+        if (!c->won)
+            mark_part(s, call->request.send, PART_OF_FAILURE);
+        else if (asked->rpc == TRACE_RPC_VOTE && sim_has(c->votes, asked->head.to))
+            mark_part(s, call->request.send, PART_OF_VICTORY);
+    }
+}
+
+/* A first election without a rival only begins the run. */
+static void mark_campaigns(const episode_survey *s)
+{
+    const trace_campaign *next = NULL;
+    for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous) {
+        const bool is_routine = c->won && !c->previous && (!next || next->began > c->ended);
+        if (!is_routine)
+            mark_campaign(s, c);
+        next = c;
+    }
+}
+
 static bool matters(const episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    if (!m->reply && m->rpc == TRACE_RPC_OTHER && !s->messages->has_load)
+    if (s->messages->parts[m->send] != PART_ROUTINE)
+        return true;
+    if (!s->has_load && m->rpc == TRACE_RPC_OTHER && !(m->reply && s->story->is_brief))
         return true;
     if (sim_is_request(m->kind, SIM_RPC_TIMEOUT_NOW))
         return true;
     if (trace_send_of(s->t, e)->as->message.scripted == SIM_SCRIPTED_INJECT)
         return true;
     if (e->kind == SIM_EVENT_DROP && sim_is_request(m->kind, SIM_RPC_SNAPSHOT))
-        return !s->messages->has_load || e->as->message.drop == SIM_DROP_CORRUPT;
+        return !s->has_load || e->as->message.drop == SIM_DROP_CORRUPT;
     if (e->kind == SIM_EVENT_DROP)
-        return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e);
+        return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e) ||
+               (!s->has_load && !s->story->is_brief && is_refusal(m));
+    if (is_tampered_with(s, e))
+        return true;
     if (s->story->is_brief && e->as->message.ignored)
-        return is_tampered_with(s, e);
+        return false;
     /* A load always has messages on their way, and some that are refused. */
-    return is_tampered_with(s, e) ||
-           (!s->messages->has_load &&
-            (outlasted_lifecycle(s, e) || is_refusal(m) || has_waited_for_disk(s, e)));
+    if (s->has_load)
+        return false;
+    return outlasted_lifecycle(s, e) || is_refusal(m) || has_waited_for_disk(s, e) ||
+           (!s->story->is_brief && acknowledges_during_disk_fault(s, e));
 }
 
 /* ---- a message ---- */
@@ -257,12 +326,17 @@ static bool can_share(const episode_survey *s, const trace_episode_message *mess
         return false;
     if (e->kind == SIM_EVENT_DROP)
         return first->as->message.drop == e->as->message.drop;
-    /* A late message has words of its own, and a request has its receiver's reaction. */
+    /* A late message has words of its own, and a request has its receiver's reaction.  In a
+     * campaign, the rows of the answers tell that. */
+    const campaign_part *parts = s->messages->parts;
+    const bool is_same_part = parts[m->send] == parts[trace_envelope_of(first)->send];
+    const bool needs_reaction = !m->reply && !(parts[m->send] && is_same_part);
     const trace_episode_message own = facts_of(s, e);
     const bool is_plain = !is_tampered_with(s, first) && !is_tampered_with(s, e) &&
                           !message->outlasted && !own.outlasted && !message->is_late &&
                           !own.is_late;
-    return is_plain && m->reply && message->has_waited_for_disk == own.has_waited_for_disk &&
+    return is_plain && !needs_reaction &&
+           message->has_waited_for_disk == own.has_waited_for_disk &&
            message->is_reason_told == own.is_reason_told &&
            sim_equals(trace_or_empty(first->as->message.ignored),
                       trace_or_empty(e->as->message.ignored));
@@ -293,6 +367,7 @@ static told_kind *kind_of(const episode_survey *s, const trace_event *e)
                               e->kind,
                               sim_hash_string(of_sender),
                               e->as->message.rule,
+                              s->messages->parts[m->send],
                               e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
     const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
     return sim_map_place(s->messages->pool, &s->messages->kinds, key);
@@ -321,15 +396,10 @@ static void note_vote(const episode_survey *s, const trace_event *e)
         s->messages->nodes[candidate].told_votes |= sim_one(m->head.from);
 }
 
-static void tell(episode_survey *s, const trace_event *e, bool stands_alone)
+/* Returns the message of the episode that it joins or begins. */
+static trace_episode_message *tell(episode_survey *s, const trace_event *e, bool stands_alone)
 {
     const trace_envelope *m = trace_envelope_of(e);
-    const size_t chapter = chapter_of(s);
-    told_kind *kind = kind_of(s, e);
-    if (!stands_alone && kind->message && kind->chapter == chapter) {
-        kind->message->more++;
-        return;
-    }
     trace_episode *x = stands_alone ? NULL : episode_if_last(s, TRACE_EPISODE_MESSAGE);
     if (x && can_share(s, x->message, e)) {
         add_end(s, x->message, e);
@@ -342,13 +412,24 @@ static void tell(episode_survey *s, const trace_event *e, bool stands_alone)
         x->node = message->hub;
     }
     x->peers = x->message->peers;
-    kind->chapter = chapter;
-    kind->message = x->message;
     note_vote(s, e);
     if (stands_alone) /* the script has chosen the order */
         s->copy_barrier = s->out->n;
-    if (e->kind == SIM_EVENT_DELIVER && !m->reply) /* no row above may show what it brings */
-        episode_involve(s, s->out->n, sim_one(m->head.to));
+    /* No row above may show an entry that the peer gets with this message or after it. */
+    episode_involve(s, s->out->n, sim_one(peer_of(m)));
+    return x->message;
+}
+
+static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_alone)
+{
+    const size_t chapter = chapter_of(s);
+    told_kind *kind = kind_of(s, e);
+    if (!stands_alone && kind->message && kind->chapter == chapter) {
+        kind->message->more++;
+        return;
+    }
+    kind->message = tell(s, e, stands_alone);
+    kind->chapter = chapter;
 }
 
 static void note_event(episode_survey *s, const trace_event *e)
@@ -387,8 +468,14 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
         trace_send_of(s->t, e)->as->message.hidden)
         return;
     const bool stands_alone = is_named(s->t, e) || is_evidence(s->story->focus, e);
+    const bool is_cut = e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_CUT;
+    sim_set *cut_before = &s->messages->cut_before[head->from];
     if (stands_alone || matters(s, e))
-        tell(s, e, stands_alone);
+        tell_or_count(s, e, stands_alone);
+    else if (is_cut && !sim_has(*cut_before, head->to) && !s->story->is_brief)
+        tell(s, e, /*stands_alone=*/false); /* as a mere heartbeat, it counts no later loss */
+    if (is_cut)
+        *cut_before |= sim_one(head->to);
 }
 
 void episode_note_effect(episode_survey *s, const trace_event *delivery)
@@ -430,6 +517,18 @@ void episode_take_cause(episode_survey *s, const trace_event *delivery)
     episode_note_effect(s, delivery);
 }
 
+bool episode_tells_campaign(const episode_survey *s, const trace_campaign *c)
+{
+    if (!s->messages)
+        return false;
+    for (const trace_call *call = c->calls; call; call = call->of_campaign) {
+        const trace_call_message *last = trace_last_message(call);
+        if (last->end && s->messages->parts[trace_envelope_of(last->send)->send])
+            return true;
+    }
+    return false;
+}
+
 sim_set episode_told_votes(const episode_survey *s, sim_id candidate, uint64_t term)
 {
     if (!s->messages || s->messages->nodes[candidate].voted_term != term)
@@ -443,13 +542,15 @@ void episode_begin_messages(episode_survey *s)
         return;
     const size_t n = (size_t)s->t->events_n + 1;
     s->messages = sim_alloc(sizeof *s->messages);
-    s->messages->has_load = trace_has_load(s->t);
     s->messages->was_held = sim_alloc(n * sizeof(bool));
     s->messages->told =
         (trace_episode_message **)sim_alloc(n * sizeof(trace_episode_message *));
     s->messages->next_fault = s->t->events;
     s->messages->pool = sim_pool_new(NULL);
     s->messages->kinds = (sim_map){.item_bytes = sizeof(told_kind)};
+    s->messages->parts = sim_alloc(n * sizeof(campaign_part));
+    if (!s->has_load)
+        mark_campaigns(s);
 }
 
 void episode_end_messages(episode_survey *s)
@@ -457,6 +558,7 @@ void episode_end_messages(episode_survey *s)
     if (!s->messages)
         return;
     sim_pool_free(s->messages->pool);
+    free(s->messages->parts);
     free(s->messages->was_held);
     free((void *)s->messages->told);
     free(s->messages);

@@ -41,6 +41,7 @@ typedef struct write_survey {
     size_t answer_to_non_write;
     size_t answered_by[SIM_NODES_MAX + 1];  /* an answer of this node */
     size_t committed_by[SIM_NODES_MAX + 1]; /* a commit of this node */
+    size_t awaited_reply;                   /* see name_awaited_reply() */
     sim_arena arena;
 } write_survey;
 
@@ -122,6 +123,27 @@ static bool takes_outcome(const episode_survey *s, size_t place, const trace_eve
     return place >= (is_write ? w->answer_to_non_write : w->answer_or_commit);
 }
 
+/* The newest episode is a commit or a success.  If its request has waited through a turning
+ * point, the reply that ends the wait is news.  The replies after the first are routine again.
+ */
+static void name_awaited_reply(episode_survey *s)
+{
+    const trace_episode *outcome = episode_at(s, s->out->n);
+    const trace_event *request = outcome->asked.last.request;
+    if (!s->messages || (request && trace_load_of(s->t, request)))
+        return;
+    if (episode_if_open(s, outcome->follows) || episode_if_open(s, s->writes->awaited_reply))
+        return;
+    const trace_event *reply = trace_delivery_behind(s->t, outcome->first);
+    if (!reply || trace_envelope_of(reply)->answer != TRACE_YES)
+        return;
+    /* Its arrow stands in this row, so it must have arrived now, and after the row above. */
+    if (reply->at_us != outcome->first->at_us || reply->seq < outcome[-1].seq)
+        return;
+    episode_take_cause(s, reply);
+    s->writes->awaited_reply = s->out->n;
+}
+
 /* Continues the episode at this place in a new one, and returns the place of that. */
 static size_t add_outcome(episode_survey *s, size_t place, const trace_event *e)
 {
@@ -161,8 +183,10 @@ static void tell_commit(episode_survey *s, followed_entry *entry, const trace_ev
     write_survey *w = s->writes;
     size_t *place = latest_place(entry);
     const bool would_pass_commit = *place < w->committed_by[committer];
-    if (relies_on_repair(s, entry, e) || would_pass_commit || !takes_outcome(s, *place, e))
+    if (relies_on_repair(s, entry, e) || would_pass_commit || !takes_outcome(s, *place, e)) {
         *place = add_outcome(s, *place, e);
+        name_awaited_reply(s);
+    }
     episode_at(s, *place)->asked.fate = TRACE_FATE_COMMITTED;
     episode_at(s, *place)->asked.committer = committer;
     entry->fate = TRACE_FATE_COMMITTED;
@@ -264,8 +288,11 @@ static size_t make_room_for_answer(episode_survey *s, followed_request *request,
         return s->out->n;
     }
     size_t *place = entry ? latest_place(entry) : &request->place;
-    if (!takes_outcome(s, *place, e))
-        *place = add_outcome(s, *place, e);
+    if (takes_outcome(s, *place, e))
+        return *place;
+    *place = add_outcome(s, *place, e);
+    if (e->as->request.status == SIM_STATUS_OK)
+        name_awaited_reply(s);
     return *place;
 }
 
