@@ -4,9 +4,11 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.AssumptionViolatedException;
 import org.junit.runner.Description;
 import org.junit.runner.notification.RunNotifier;
@@ -55,7 +57,31 @@ public final class ScenarioRunner extends ParentRunner<String> {
 
   @Override
   protected List<String> getChildren() {
-    return scenarios.names();
+    return scenarios.names().stream().filter(this::isSelected).toList();
+  }
+
+  /**
+   * Applies an option such as {@code -Dtest='EngineTest#first+found/*'}. Surefire itself selects
+   * only among the methods of a class, and a scenario is none.
+   */
+  private boolean isSelected(String name) {
+    Class<?> test = getTestClass().getJavaClass();
+    boolean isClassNamed = false;
+    for (String selection : System.getProperty("test", "").split(",")) {
+      String[] parts = selection.strip().split("#", 2);
+      if (!matches(parts[0], test.getSimpleName()) && !matches(parts[0], test.getName())) {
+        continue;
+      }
+      isClassNamed = true;
+      if (parts.length == 1 || Stream.of(parts[1].split("\\+")).anyMatch(p -> matches(p, name))) {
+        return true;
+      }
+    }
+    return !isClassNamed;
+  }
+
+  private static boolean matches(String pattern, String name) {
+    return FileSystems.getDefault().getPathMatcher("glob:" + pattern).matches(Path.of(name));
   }
 
   @Override
