@@ -36,6 +36,7 @@ from typing import Any
 
 import failing_seeds
 from figure_record import record
+from sampled_memory import sampled_memory
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.append(str(ROOT))
@@ -45,6 +46,7 @@ PROGRAM = os.environ.get("WAVETANK", "build-release/wavetank")
 ENGINES = os.environ.get("ENGINES", "build/engines")
 FIRST_SEED = int(os.environ.get("FIRST_SEED", "1"))
 PERCENT_OF_RUNS = int(os.environ.get("PERCENT_OF_RUNS", "100"))
+GROWTH_KIB, PEAK_KIB = 1024, 16384  # of a search of the correct core
 Json = dict[str, Any]
 
 LEASES = {
@@ -276,22 +278,23 @@ def has_no_remark(search: Search) -> bool:
 
 
 def clean(folder: str, runs: str = "10000000") -> list[bool]:
-    """Compares the peak memory, from GNU time, with that of a search a hundredth as long."""
+    """A rare long run needs a few MiB more than the others, and returns them.  So a leak shows in
+    the median memory of the search's last tenth, compared with that of its first."""
     if is_repeated("native", folder):
         return []
-    log = os.path.join(folder, "peak")
-    peaks = []
-    for last in (int(runs) // 100, int(runs)):
-        search = fuzz(folder, "--seeds", seeds(last), wrapper=("time", "-f%M", "-qo", log))
-        with open(log, encoding="utf-8") as file:
-            peaks.append(int(file.read()))
+    log = Path(folder, "peak")
+    with sampled_memory() as samples:
+        search = fuzz(folder, "--seeds", seeds(int(runs)), wrapper=("time", "-f%M", f"-qo{log}"))
     print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
     record("false-findings.native", f"{len(search.findings)} in {search.summary['runs']:,} runs")
     text = f"{len(search.findings)} findings in {runs} runs"
     met = [no_new_cause("native", search.findings, int(runs), text), has_no_remark(search)]
-    if not search.findings:  # shrinking takes memory of its own
-        memory = f"peak memory {peaks[0]} KiB, then {peaks[1]} KiB"
-        met.append(target(peaks[1] <= peaks[0] + 2048, memory))
+    # Shrinking takes memory of its own, and a short search has too few samples.
+    if not search.findings and search.summary["seconds"] >= 10:
+        tenth, peak = len(samples) // 10, int(log.read_bytes())
+        first, last = map(statistics.median_low, (samples[:tenth], samples[-tenth:]))
+        met.append(target(last <= first + GROWTH_KIB, f"memory {first} KiB, then {last} KiB"))
+        met.append(target(peak <= PEAK_KIB, f"peak memory {peak} KiB"))
     return met
 
 
