@@ -33,6 +33,8 @@ uint32_t sim_exercised(const sim *t);
 /* A step has broken such a rule, but a fault outside Raft's model can have caused that. */
 void sim_note_excused_step(sim *t);
 bool sim_has_excused_step(const sim *t);
+/* Whether the scenario expects the violation of another invariant than that of this rule. */
+bool sim_violation_awaits_another(const sim *t, const char *rule);
 /* Makes such a step the violation of a cluster that has none.  `deed` is a sentence. */
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
                               const char *deed);

@@ -48,12 +48,28 @@ bool step_watch_is_needed(const sim_engine *engine, bool has_bugs)
     return engine != &sim_engine_native || has_bugs;
 }
 
-static void add_findings(const trace *t, const trace_breaches *found, step_findings *out)
+/* A step can break several rules, and a scenario may expect the violation of only one of their
+ * invariants.  `ended` is the cluster after its run, or NULL. */
+static bool can_be_raised(const sim *ended, const trace_rule *rule)
+{
+    return !ended || !sim_violation_awaits_another(ended, rule->name);
+}
+
+static const trace_breach *first_unsafe(const trace_breaches *found, const sim *ended)
+{
+    for (size_t i = 0; i < found->n; i++)
+        if (found->at[i].is_unsafe && can_be_raised(ended, found->at[i].rule))
+            return &found->at[i];
+    return NULL;
+}
+
+static void add_findings(const trace *t, const trace_breaches *found, const sim *ended,
+                         step_findings *out)
 {
     out->broken_waivers |= found->broken_waivers;
     out->has_excused_step |= found->has_excused_step;
-    const trace_breach *first = trace_breaches_first_unsafe(found);
-    if (!first || out->rule)
+    const trace_breach *first = first_unsafe(found, ended);
+    if (!first || (out->rule && can_be_raised(ended, out->rule)))
         return;
     const trace_event *step = &t->events[first->seq - 1];
     out->rule = first->rule;
@@ -65,14 +81,15 @@ static void add_findings(const trace *t, const trace_breaches *found, step_findi
 
 /* Adds the findings of a stretch.  An engine that turns out to put inputs aside may have done
  * so in the earlier windows too, and then their steps were misread. */
-static void judge_stretch(step_watch *watch, trace_stretch *stretch, step_findings *out)
+static void judge_stretch(step_watch *watch, trace_stretch *stretch, const sim *ended,
+                          step_findings *out)
 {
     const bool was_deferring = stretch->habits.defers_inputs;
     trace_breaches found;
     trace_breaches_find_unsafe(watch->events, stretch, &found);
     if (stretch->habits.defers_inputs && !was_deferring)
         *out = (step_findings){0};
-    add_findings(watch->events, &found, out);
+    add_findings(watch->events, &found, ended, out);
     trace_breaches_free(&found);
     trace_forget(watch->events);
 }
@@ -82,7 +99,7 @@ static void move_window(step_watch *watch)
     const uint64_t window = watch->options.window;
     watch->options.finds_remarks = false;
     watch->stretch.last = watch->events->events_n - (window / 4);
-    judge_stretch(watch, &watch->stretch, &watch->earlier);
+    judge_stretch(watch, &watch->stretch, NULL, &watch->earlier);
     watch->events = bare_trace_thin(watch->events, window / 2);
     watch->stretch.judged = watch->events->events_n - (window / 4);
     watch->stretch.last = 0;
@@ -117,11 +134,11 @@ static void take_text(void *self, uint64_t seq, sim_library_text what, const cha
         sim_text_add(&watch->boot_reports, text, len);
 }
 
-static step_findings judge_to_end(step_watch *watch)
+static step_findings judge_to_end(step_watch *watch, const sim *ended)
 {
     step_findings all = watch->earlier;
     trace_stretch stretch = watch->stretch;
-    judge_stretch(watch, &stretch, &all);
+    judge_stretch(watch, &stretch, ended, &all);
     return all;
 }
 
@@ -147,7 +164,7 @@ static uint32_t make_last_check(void *self, sim *cluster)
     watch->has_ended = true;
     if (keeps_all_rules(watch))
         return 0;
-    const step_findings found = judge_to_end(watch);
+    const step_findings found = judge_to_end(watch, cluster);
     sim_add_broken_waivers(cluster, found.broken_waivers);
     if (found.has_excused_step)
         sim_note_excused_step(cluster);
@@ -158,7 +175,7 @@ static uint32_t make_last_check(void *self, sim *cluster)
 
 bool step_watch_has_unsafe_step(step_watch *watch)
 {
-    return !watch->has_ended && judge_to_end(watch).rule;
+    return !watch->has_ended && judge_to_end(watch, NULL).rule;
 }
 
 step_remarks step_watch_find_remarks(step_watch *watch)

@@ -28,6 +28,8 @@ typedef struct sim_check_finding {
 } sim_check_finding;
 /* Sets the rule, and with it the invariant and its citation. */
 void sim_check_finding_name(sim_check_finding *finding, check_rule rule);
+/* Whether the run is to show the violation of another invariant than that of this rule. */
+bool sim_check_awaits_another(const sim_check *c, check_rule rule);
 /* Makes a breach of step_rules.h the violation.  `deed` is a sentence about the event `seq`. */
 void sim_check_accuse_step(sim_check *c, check_rule rule, sim_id node, uint64_t seq,
                            const char *deed);

@@ -47,6 +47,11 @@ bool sim_has_excused_step(const sim *t)
     return t->going_on.has_excused_step;
 }
 
+bool sim_violation_awaits_another(const sim *t, const char *rule)
+{
+    return sim_check_awaits_another(t->check, check_rule_named(rule));
+}
+
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
                               const char *deed)
 {
