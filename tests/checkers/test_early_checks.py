@@ -150,6 +150,16 @@ def test_a_scenario_can_expect_the_later_violation(t):
     run(t, re.sub("expect violation.*", "", text)).expect(1, out="by counting replicas")
 
 
+@pytest.mark.parametrize(("version", "has_early_check"), [("0.15.0", True), ("0.9.0", False)])
+def test_another_version_replays_as_far_as_it_has_run(t, version, has_early_check):
+    needs_bugs(t)
+    text = bug_scenario("commit_old_term")
+    ending = "" if has_early_check else "\\g<0>"
+    run(t, re.sub("expect violation.*", ending, text)).expect(int(has_early_check))
+    trace = re.sub('"program":".*?"', f'"program":"{version}"', t.read("out/json/x.trace.jsonl"))
+    t.wavetank("replay", t.write("old.trace.jsonl", trace)).expect(0, err="was written by version")
+
+
 @pytest.mark.slow
 def test_a_scenario_can_expect_the_early_violation(t):
     needs_bugs(t)

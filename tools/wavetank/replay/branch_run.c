@@ -81,6 +81,16 @@ bool branch_run_is_of_other_version(const trace *stored)
     return strcmp(stored->header.program, TRACE_PROGRAM_VERSION) != 0;
 }
 
+/* A version without today's early checks went on until the damage. */
+const char *branch_run_awaited(const trace *stored)
+{
+    enum { MINOR_WITH_ALL_CHECKS = 15 };
+    const char *version = stored->header.program;
+    const bool lacks_checks = sim_starts_with(version, "0.") &&
+                              strtoul(version + 2, NULL, 10) < MINOR_WITH_ALL_CHECKS;
+    return lacks_checks ? stored->violated : NULL;
+}
+
 void branch_run_put_versions(const trace *stored, sim_text *out)
 {
     if (!branch_run_is_of_other_version(stored))
@@ -139,8 +149,7 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
                         .options.over = branch_run_overrides(stored),
                         .last_seq = run_limit_of_trace(stored)};
     parsed.scenario = NULL;
-    if (branch_run_is_of_other_version(stored))
-        out->options.awaited = stored->violated;
+    out->options.awaited = branch_run_awaited(stored);
     const bool valid = !parsed.diags.errors;
     if (!valid) {
         sim_text_put(error, "the trace's scenario cannot be run: ");

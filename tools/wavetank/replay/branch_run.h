@@ -15,6 +15,8 @@ typedef struct branch_run {
 scenario_overrides branch_run_overrides(const trace *stored);
 /* Whether another version of Wavetank wrote the trace. */
 bool branch_run_is_of_other_version(const trace *stored);
+/* The invariant that a rerun must await to get as far as the stored run, or NULL. */
+const char *branch_run_awaited(const trace *stored);
 /* Appends a hint line with the trace's version and this one, if they differ. */
 void branch_run_put_versions(const trace *stored, sim_text *out);
 
