@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 
 import pytest
 from ci_steps import step
-from harness import PROGRAM, ROOT, check, needs_bugs
+from harness import PROGRAM, ROOT, built, check, needs_bugs
 
 BUGS = ("--bug", "reply_before_durable", "--bug", "vote_twice", "--bug", "commit_regresses")
 ENDLESS = ("--seeds", "1..1000000000")
@@ -80,6 +80,16 @@ def test_only_the_same_search_inherits_the_findings_of_a_killed_one(t):
     )
     merged, summary = merge(t)
     check(not merged and summary["complete"], summary)
+
+
+def test_shards_of_a_library_must_come_from_one_version_of_wavetank(t):
+    search = "fuzz", "--engine", built("tests/engines/styles/styled_plugin.so"), "--seeds", "1..4"
+    for shard in "12":
+        t.wavetank(*search, "--shard", f"{shard}/2", "--found", f"shards/{shard}").expect(0)
+    t.wavetank("fuzz", "--merge", "shards").expect(0)
+    record = "shards/2/shard-2-of-2.json"
+    t.write(record, t.read(record).replace(", wavetank ", ", wavetank 1"))
+    t.wavetank("fuzz", "--merge", "shards").expect(2, err="from another search")
 
 
 def test_a_missing_shard_is_an_error(t):

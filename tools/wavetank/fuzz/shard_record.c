@@ -22,6 +22,8 @@ static void describe_search(const campaign *c, sim_text *out)
     sim_text_format(out, "seeds %" PRIu64 "..%" PRIu64 " in %" PRIu64 " shard%s, engine %s %s",
                     c->first_seed, c->last_seed, c->shards, sim_plural(c->shards), engine->name,
                     engine->version ? engine->version : TRACE_PROGRAM_VERSION);
+    if (engine->version) /* another version makes other runs from the same seeds */
+        sim_text_put(out, ", wavetank " TRACE_PROGRAM_VERSION);
     for (const char *const *bug = c->bugs; *bug; bug++)
         sim_text_format(out, ", bug %s", *bug);
     if (builds_are_compared())
