@@ -91,6 +91,14 @@ def test_shrinking_keeps_the_bound_and_its_fault(t, bound):
     t.wavetank("run", "found").expect(1, out=f"expected {bound}")
 
 
+@pytest.mark.slow
+def test_shrinking_keeps_an_outage_above_its_bound(t):
+    lines = f"cluster 3; elect n1; {LOAD}; advance 50ms; crash n2 n3; advance 5s"
+    run(t, f"{lines}; expect outage at most 3s").expect(1)
+    t.wavetank("shrink", "x.scenario").expect(1)
+    assert re.search(r"found outage (at least )?[3-5][\d.]*s", t.wavetank("run", "found").out)
+
+
 @pytest.mark.parametrize("target", ["n1", "n2"])
 def test_a_report_cites_the_load_for_its_writes(t, target):
     result = run(t, f'cluster 3; elect n1; {LOAD} to {target}; advance 30ms; expect n1 state "99"')

@@ -813,7 +813,8 @@ static void add_predicate(lang_run *r, const lang_predicate *t, sim_id node, boo
         part.about = lang_name(r, sim_next(lang_members(r), 0));
         part.wanted = "equal";
     }
-    if (!node && ops->cluster_pending && ops->cluster_pending(r, t))
+    const bool is_still_measured = !node && ops->loads && ops->cluster_is_open(r, t);
+    if (is_still_measured || (!node && ops->cluster_pending && ops->cluster_pending(r, t)))
         part.found = "pending";
     lang_add_part(out, part, number);
     if (ops->cluster_evidence && out->n < LANG_PARTS_MAX)
