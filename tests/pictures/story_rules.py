@@ -123,7 +123,7 @@ class Messages:
         """The row in the words that a summary has for it."""
         if found := self.message_of(text):
             self.sender, text = found[2], re.sub(MORE, "", found[4].partition(" · ")[2])
-        text = re.sub(NAMED, r'"\1"', text)
+        text = re.sub(NAMED, r'"\1"', text).replace(": pending", ": not committed")
         text = re.sub(r'(n\d writes .*"(?: \(a retry\))?): ', r"\1 to no other node: ", text)
         text = re.sub(rf"^(\S+) appends ({RANGE})$", rf"\1 catches up: \2 from {self.sender}", text)
         return text.replace("a snapshot up", f"a snapshot from {self.sender} up") if found else text

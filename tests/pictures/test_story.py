@@ -182,11 +182,19 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             "cut n2 -> n1\nadvance 120ms\nheal\n",
-            "cut: n2 → n1\nAppendEntriesReply n2 → n1 ok match 1 · lost: cut\nthe network heals",
+            "cut: n2 → n1\nAppendEntriesReply n2 → n1 ok match 1 · lost: cut (1 more follows)\n",
         ),
         (
             'disk n3 slow 40ms\npropose n1 "add 50"\nadvance 45ms\n',
-            'AppendEntriesReply n2 → n1 ok match 2 · write "add 50" (2@1): ok',
+            'AppendEntriesReply n2 → n1 ok match 2 ~ · write "add 50" (2@1): ok',
+        ),
+        (
+            "isolate n1\nelect n2\nheal\nheartbeat n1\nsettle\n",
+            "AppendEntries n1 → n2 n3 heartbeat T1\nAppendEntriesReply n2 → n1 refused T2",
+        ),
+        (
+            'request ann "add 50" to n1 as w\ndrop n1 -> ann\nsettle\nretry w\nsettle\n',
+            "(a retry) to n2 n3: ok, returns 50 (not applied again)",
         ),
         ('read n2 "get"\nsettle\n', "ReadIndex n2 → n1 ~ ReadIndexReply n1 → n2 read index 1"),
         (
@@ -210,7 +218,7 @@ def test_a_split_vote_shows_who_stands_when_and_the_granted_votes(t):
     assert "n1 stands in term 1\n" in told and "n3 stands in term 1\n" in told
     assert "RequestVoteReply n2 → n1 granted T1" in told
     assert "RequestVoteReply n4 → n3 granted T1" in told
-    assert re.search(r"RequestVote n3 → n1 n2 T2 .*\nn3 leads term 2", told), told
+    assert re.search(r"RequestVote n3 → n1 n2 n4 T2 .*\nn3 leads term 2", told), told
 
 
 def test_the_first_election_and_a_plain_write_stay_folded(t):
@@ -261,6 +269,15 @@ def test_a_slide_has_no_event_numbers_and_no_familiar_signs(t):
     words = slide(t, FROZEN)
     assert "n1 still trusts its lease" in words and FOLDED in words
     assert not re.search(r"event \d|green: leader|T2: term", words)
+
+
+def test_a_slide_has_all_messages_of_the_story_unless_it_is_full(t):
+    lines = LED + "crash n1\nelect n2\n"
+    assert "RequestVote" in slide(t, lines)
+    for back, down, winner in ("n1", "n2", "n3"), ("n2", "n3", "n1"), ("n3", "n1", "n2"):
+        lines += f"restart {back}\nconverge\ncrash {down}\nelect {winner}\n"
+    full = slide(t, lines + "restart n1\nconverge\nsnapshot n1\ncrash n3\n")
+    assert "RequestVote" not in full and "n1 leads term 4" in full
 
 
 def test_a_report_has_the_story(t):

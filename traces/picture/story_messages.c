@@ -117,7 +117,7 @@ static void say_message(const teller *w)
     say_lateness(w);
 }
 
-static void draw_message(const teller *w)
+void story_draw_message(const teller *w)
 {
     const trace_episode_message *told = w->x->message;
     const trace_event *end = told->ends[0];
@@ -188,7 +188,10 @@ void story_tell_message(const teller *w)
     const trace_event *end = told->ends[0];
     const trace_envelope *m = trace_envelope_of(end);
     const bool is_about_log = m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_VOTE;
+    const bool is_fate_shared = end->kind == SIM_EVENT_DROP || trace_is_caught(end);
     say_message(w);
+    if (!is_fate_shared) /* the receiver may react otherwise to those that follow */
+        say_more(w);
     if (end->kind == SIM_EVENT_DROP) {
         say(w, LOOK_TROUBLE, JOIN(w, "· lost: ", trace_loss_words(end->as->message.drop)));
     } else if (trace_is_caught(end)) {
@@ -204,18 +207,14 @@ void story_tell_message(const teller *w)
         if (!has_reacted && !told->has_effect && !m->reply && is_about_log && !w->s->t->foreign)
             say(w, LOOK_PLAIN, JOIN(w, "· ", end->node, " keeps its term and its log"));
     }
-    say_more(w);
-    draw_message(w);
+    if (is_fate_shared)
+        say_more(w);
+    story_draw_message(w);
 }
 
 void story_name_cause(const teller *w)
 {
     say_message(w);
-    say(w, LOOK_PLAIN, "·");
-}
-
-void story_draw_cause(const teller *w)
-{
     say_more(w);
-    draw_message(w);
+    say(w, LOOK_PLAIN, "·");
 }

@@ -293,8 +293,16 @@ static int32_t page_room(const layout *l)
 
 /* ---- the layout ---- */
 
-/* Tries ever tighter layouts, and keeps the first that fits one slide. */
-static void pack_slide(layout *l)
+/* A story that can still leave something out does that before it fills its slide. */
+static int32_t spare_lines(const layout *l, bool with_details)
+{
+    const bool can_be_brief = l->s->options.story == TRACE_STORY;
+    return can_be_brief || (l->s->options.story && with_details) ? 2 : 0;
+}
+
+/* Tries ever tighter layouts, and keeps the first that fits one slide.  Returns the room for
+ * the rows of a slide. */
+static int32_t pack_slide(layout *l)
 {
     enum { AS_NAMES_NEED = 0, SHARE_OF_SEVERAL_SLIDES = 28 };
     static const struct {
@@ -311,17 +319,18 @@ static void pack_slide(layout *l)
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
         /* A story has more rows, and rather leaves out its details than packs them. */
         const bool swaps = l->s->options.story && steps[i].packed && steps[i].with_details;
-        l->packed = steps[i].packed && !swaps;
+        l->packed = steps[i].packed && !swaps && l->s->options.story != TRACE_STORY;
         place_columns(l, steps[i].share);
         const int32_t height = place_rows(l, steps[i].with_details && !swaps);
-        const bool needs_air = l->s->options.story && steps[i].with_details && !swaps;
-        if (height <= page_room(l) - (needs_air ? 2 * summary_line(l) : 0) && l->rows_n)
-            return;
+        const int32_t air = spare_lines(l, steps[i].with_details && !swaps) * summary_line(l);
+        if (height <= page_room(l) - air && l->rows_n)
+            return page_room(l);
     }
     /* It takes several slides anyway, so nothing is squeezed or left out. */
     l->packed = false;
     place_columns(l, SHARE_OF_SEVERAL_SLIDES);
     place_rows(l, /*with_details=*/true);
+    return page_room(l) - (spare_lines(l, /*with_details=*/false) * summary_line(l));
 }
 
 /* No wider than the longest sentence beside the lifelines. */
@@ -353,15 +362,16 @@ void summary_layout(layout *l, excerpt *s)
     l->rows = sim_arena_take(&s->arena, (s->moments.n + 1) * sizeof *l->rows);
     for (size_t i = 0; i < s->moments.n; i++)
         l->has_ribbons |= partial_cuts_exist(l, s->moments.at[i]->cuts);
+    int32_t room = 0;
     if (layout_is_slide(l)) {
-        pack_slide(l);
+        room = pack_slide(l);
     } else {
         place_columns(l, /*share=*/l->compact ? 30 : 40);
         if (!l->compact && !s->options.width)
             l->width = width_needed(l);
         place_rows(l, /*with_details=*/true);
+        room = page_room(l);
     }
-    const int32_t room = page_room(l);
     for (int32_t i = 0; i < l->rows_n; i++)
         l->rows[i].room = room;
 }

@@ -183,6 +183,7 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
     const campaign_result result = result_of(s, c);
     const size_t place = find_or_add_episode(s, c);
     s->electors[c->node].campaigns = place;
+    episode_note_campaign(s, c, place);
     episode_involve(s, place, sim_one(c->node));
     /* It may move above the node's answers to writes, or a steady client would split it. */
     const size_t write_answer = s->electors[c->node].write_answer;
@@ -192,7 +193,6 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
     trace_episode *episode = episode_at(s, place);
     episode->nodes |= sim_one(c->node);
     episode->count++;
-    episode->term.has_votes_below |= episode_tells_campaign(s, c);
     if (result.awaited || result.is_unsent)
         episode->term.undecided++;
     for (int i = 0; i < TRACE_SETBACK_COUNT; i++)

@@ -116,6 +116,7 @@ static bool fare_alike(const trace_episode *a, const trace_episode *b, bool is_b
         a->asked.fate != b->asked.fate || a->peers != b->peers ||
         a->asked.committer != b->asked.committer ||
         a->asked.is_retried != b->asked.is_retried ||
+        a->asked.is_repetition != b->asked.is_repetition ||
         a->asked.was_acknowledged != b->asked.was_acknowledged ||
         !have_like_answers(a, b, is_busy))
         return false;

@@ -7,20 +7,22 @@
  *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
  *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
  *     lost       a request of the script has caused it, and still waits at the next fault
- *     cut        it is the first that a cut takes on its link
+ *     outdated   it is an append or a snapshot of a term that its receiver has left
  *
  * A run with a load has too many of the following, so they count only in other runs:
  *
  *     refusal    it is a reply that says no
  *     disk       it acknowledges entries while some disk is slow or held
  *     rare       it is no vote, append or snapshot, and no reply to one, such as TimeoutNow
- *     campaign   it belongs to a campaign that fails, or asks for a vote that elects a leader
+ *     campaign   it belongs to a campaign that fails, or asks for a vote before its sender wins
+ *     cut        it is the first that a cut takes on its link
  *
  * A step-down, a repair, an installation or the late outcome of a request names the message
  * that causes it, in its own episode.
  *
  * A *chapter* ends at each fault, election and section.  Within one, a link shows each kind of
- * message once and counts the others, unless they are named or evidence. */
+ * message once and counts the others, unless they are named or evidence.  A loss to a cut also
+ * counts the later ones of its kind that have no episode, for as long as that cut lasts. */
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/memory.h"
@@ -40,7 +42,8 @@ enum {
 
 typedef struct told_kind { /* of message, on one link */
     uint64_t key;
-    size_t chapter;
+    size_t chapter; /* SIZE_MAX: the message is routine, so one that matters gets an episode */
+    size_t link_fault; /* see episode_link() */
     trace_episode_message *message;
 } told_kind;
 
@@ -54,6 +57,7 @@ typedef struct message_survey {
     sim_set
         cut_before[SIM_NODES_MAX + 1]; /* by sender: the links on which a cut has taken one */
     campaign_part *parts;              /* by the position of a send */
+    size_t *campaigns;                 /* the same: the place of its failed campaign, or 0 */
     bool *was_held;                    /* by the position of a send */
     trace_episode_message **told;      /* by the seq of a delivery or a drop; or NULL */
     const trace_event *next_fault;     /* the first after the event that was last asked about */
@@ -159,6 +163,15 @@ static bool is_refusal(const trace_envelope *m)
     return m->reply && m->answer == TRACE_NO && m->rpc != TRACE_RPC_SNAPSHOT;
 }
 
+/* The model has taken the delivery, but not yet what its receiver does. */
+static bool is_outdated(const episode_survey *s, const trace_event *delivery)
+{
+    const trace_envelope *m = trace_envelope_of(delivery);
+    const bool is_from_leader = m->rpc == TRACE_RPC_APPEND || m->rpc == TRACE_RPC_SNAPSHOT;
+    return is_from_leader && !m->reply && m->head.term &&
+           m->head.term < episode_node(s, m->head.to)->term;
+}
+
 /* Events are asked about in their order, so all searches together pass the trace once. */
 static const trace_event *fault_after(const episode_survey *s, const trace_event *e)
 {
@@ -200,14 +213,16 @@ static void mark_campaign(const episode_survey *s, const trace_campaign *c)
 {
     for (const trace_call *call = c->calls; call; call = call->of_campaign) {
         const trace_envelope *asked = trace_envelope_of(call->request.send);
-        if (!c->won)
-            mark_part(s, call->reply.send, PART_OF_FAILURE);
-        if (s->story->is_brief)
-            continue;
-        if (!c->won)
-            mark_part(s, call->request.send, PART_OF_FAILURE);
-        else if (asked->rpc == TRACE_RPC_VOTE && sim_has(c->votes, asked->head.to))
+        const bool elects = c->won && asked->rpc == TRACE_RPC_VOTE &&
+                            trace_message_arrived(call->request) &&
+                            call->request.end < c->ended;
+        if (elects && !s->story->is_brief)
             mark_part(s, call->request.send, PART_OF_VICTORY);
+        if (c->won)
+            continue;
+        mark_part(s, call->reply.send, PART_OF_FAILURE);
+        if (!s->story->is_brief)
+            mark_part(s, call->request.send, PART_OF_FAILURE);
     }
 }
 
@@ -239,7 +254,7 @@ static bool matters(const episode_survey *s, const trace_event *e)
     if (e->kind == SIM_EVENT_DROP)
         return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e) ||
                (!s->has_load && !s->story->is_brief && is_refusal(m));
-    if (is_tampered_with(s, e))
+    if (is_tampered_with(s, e) || (!s->story->is_brief && is_outdated(s, e)))
         return true;
     if (s->story->is_brief && e->as->message.ignored)
         return false;
@@ -314,6 +329,18 @@ static bool have_same_fields(const trace_envelope *one, const trace_envelope *ot
            a.taken == b.taken;
 }
 
+/* A shared row of requests cannot say how each receiver reacts, so other rows must. */
+static bool has_told_answers(const episode_survey *s, const trace_event *first,
+                             const trace_event *e)
+{
+    if (e->as->message.ignored)
+        return false;
+    const campaign_part part = s->messages->parts[trace_envelope_of(e)->send];
+    if (part != s->messages->parts[trace_envelope_of(first)->send])
+        return false;
+    return part != PART_ROUTINE || (is_outdated(s, first) && is_outdated(s, e));
+}
+
 /* Whether the words of the message are true of this one too, which has another peer. */
 static bool can_share(const episode_survey *s, const trace_episode_message *message,
                       const trace_event *e)
@@ -326,16 +353,12 @@ static bool can_share(const episode_survey *s, const trace_episode_message *mess
         return false;
     if (e->kind == SIM_EVENT_DROP)
         return first->as->message.drop == e->as->message.drop;
-    /* A late message has words of its own, and a request has its receiver's reaction.  In a
-     * campaign, the rows of the answers tell that. */
-    const campaign_part *parts = s->messages->parts;
-    const bool is_same_part = parts[m->send] == parts[trace_envelope_of(first)->send];
-    const bool needs_reaction = !m->reply && !(parts[m->send] && is_same_part);
+    /* A late message has words of its own. */
     const trace_episode_message own = facts_of(s, e);
     const bool is_plain = !is_tampered_with(s, first) && !is_tampered_with(s, e) &&
                           !message->outlasted && !own.outlasted && !message->is_late &&
                           !own.is_late;
-    return is_plain && !needs_reaction &&
+    return is_plain && (m->reply || has_told_answers(s, first, e)) &&
            message->has_waited_for_disk == own.has_waited_for_disk &&
            message->is_reason_told == own.is_reason_told &&
            sim_equals(trace_or_empty(first->as->message.ignored),
@@ -367,7 +390,7 @@ static told_kind *kind_of(const episode_survey *s, const trace_event *e)
                               e->kind,
                               sim_hash_string(of_sender),
                               e->as->message.rule,
-                              s->messages->parts[m->send],
+                              s->messages->parts[m->send] == PART_OF_VICTORY,
                               e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
     const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
     return sim_map_place(s->messages->pool, &s->messages->kinds, key);
@@ -383,7 +406,7 @@ static void note_vote(const episode_survey *s, const trace_event *e)
     if (m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE)
         return;
     const sim_id candidate = hub_of(m);
-    trace_episode *campaigns = episode_at(s, s->electors[candidate].campaigns);
+    trace_episode *campaigns = episode_at(s, s->messages->campaigns[m->send]);
     if (campaigns)
         campaigns->term.has_votes_below = true;
     if (m->rpc != TRACE_RPC_VOTE || m->answer != TRACE_YES || e->kind != SIM_EVENT_DELIVER)
@@ -422,6 +445,7 @@ static trace_episode_message *tell(episode_survey *s, const trace_event *e, bool
 
 static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_alone)
 {
+    const sim_message *head = &trace_envelope_of(e)->head;
     const size_t chapter = chapter_of(s);
     told_kind *kind = kind_of(s, e);
     if (!stands_alone && kind->message && kind->chapter == chapter) {
@@ -430,6 +454,23 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
     }
     kind->message = tell(s, e, stands_alone);
     kind->chapter = chapter;
+    kind->link_fault = *episode_link(s, head->from, head->to);
+}
+
+/* For a message that a cut takes, and that does not matter otherwise. */
+static void read_routine_loss(episode_survey *s, const trace_event *drop)
+{
+    const sim_message *head = &trace_envelope_of(drop)->head;
+    told_kind *kind = kind_of(s, drop);
+    if (kind->message && kind->link_fault == *episode_link(s, head->from, head->to)) {
+        kind->message->more++;
+        return;
+    }
+    if (s->has_load || s->story->is_brief ||
+        sim_has(s->messages->cut_before[head->from], head->to))
+        return;
+    tell_or_count(s, drop, /*stands_alone=*/false);
+    kind->chapter = SIZE_MAX;
 }
 
 static void note_event(episode_survey *s, const trace_event *e)
@@ -459,23 +500,24 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
     note_event(s, e);
     if (e->kind == SIM_EVENT_NOTE && e->as->text.lost_answer)
         episode_add_turning_point(s, TRACE_EPISODE_ACT, e);
-    /* What the script drops has an episode of episode_faults.c. */
-    if (!ends_message(e) ||
-        (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT))
+    if (!ends_message(e))
         return;
+    if (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT) {
+        note_vote(s, e); /* it has an episode of episode_faults.c */
+        return;
+    }
     const sim_message *head = &trace_envelope_of(e)->head;
     if (!head->from || !head->to || head->from == head->to ||
         trace_send_of(s->t, e)->as->message.hidden)
         return;
     const bool stands_alone = is_named(s->t, e) || is_evidence(s->story->focus, e);
     const bool is_cut = e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_CUT;
-    sim_set *cut_before = &s->messages->cut_before[head->from];
     if (stands_alone || matters(s, e))
         tell_or_count(s, e, stands_alone);
-    else if (is_cut && !sim_has(*cut_before, head->to) && !s->story->is_brief)
-        tell(s, e, /*stands_alone=*/false); /* as a mere heartbeat, it counts no later loss */
+    else if (is_cut)
+        read_routine_loss(s, e);
     if (is_cut)
-        *cut_before |= sim_one(head->to);
+        s->messages->cut_before[head->from] |= sim_one(head->to);
 }
 
 void episode_note_effect(episode_survey *s, const trace_event *delivery)
@@ -517,16 +559,15 @@ void episode_take_cause(episode_survey *s, const trace_event *delivery)
     episode_note_effect(s, delivery);
 }
 
-bool episode_tells_campaign(const episode_survey *s, const trace_campaign *c)
+void episode_note_campaign(const episode_survey *s, const trace_campaign *c, size_t place)
 {
     if (!s->messages)
-        return false;
+        return;
     for (const trace_call *call = c->calls; call; call = call->of_campaign) {
-        const trace_call_message *last = trace_last_message(call);
-        if (last->end && s->messages->parts[trace_envelope_of(last->send)->send])
-            return true;
+        s->messages->campaigns[trace_envelope_of(call->request.send)->send] = place;
+        if (call->reply.send)
+            s->messages->campaigns[trace_envelope_of(call->reply.send)->send] = place;
     }
-    return false;
 }
 
 sim_set episode_told_votes(const episode_survey *s, sim_id candidate, uint64_t term)
@@ -549,6 +590,7 @@ void episode_begin_messages(episode_survey *s)
     s->messages->pool = sim_pool_new(NULL);
     s->messages->kinds = (sim_map){.item_bytes = sizeof(told_kind)};
     s->messages->parts = sim_alloc(n * sizeof(campaign_part));
+    s->messages->campaigns = sim_alloc(n * sizeof(size_t));
     if (!s->has_load)
         mark_campaigns(s);
 }
@@ -559,6 +601,7 @@ void episode_end_messages(episode_survey *s)
         return;
     sim_pool_free(s->messages->pool);
     free(s->messages->parts);
+    free(s->messages->campaigns);
     free(s->messages->was_held);
     free((void *)s->messages->told);
     free(s->messages);

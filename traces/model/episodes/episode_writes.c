@@ -582,6 +582,21 @@ static void read_commit(episode_survey *s, const trace_event *e)
     w->committed = sim_max(w->committed, commit);
 }
 
+/* The node that has written a retry skips it if its session has had that request (thesis 6.3).
+ */
+static void read_repetition(const episode_survey *s, const trace_event *apply)
+{
+    const write_survey *w = s->writes;
+    const size_t slot = slots_from(w, apply->as->apply.to);
+    if (slot == w->slots_n)
+        return;
+    for (followed_entry *entry = w->slots[slot].entries; entry; entry = entry->next)
+        if (entry->fate == TRACE_FATE_COMMITTED &&
+            entry->is.entry.index == apply->as->apply.to &&
+            entry->is.append->node_id == apply->node_id)
+            episode_at(s, *latest_place(entry))->asked.is_repetition = true;
+}
+
 static int by_writing(const void *a, const void *b)
 {
     const size_t one = (*(followed_entry *const *)a)->written;
@@ -696,6 +711,9 @@ void episode_read_writes(episode_survey *s, const trace_event *e, sim_entry_id r
         read_append(s, e);
     else if (e->kind == SIM_EVENT_LOSS)
         give_up_entries(s, e);
+    else if (e->kind == SIM_EVENT_APPLY && s->story && e->as->apply.session &&
+             !e->as->apply.took)
+        read_repetition(s, e);
     if (e->delta->changed & SIM_STATE_COMMIT)
         read_commit(s, e);
     read_removal(s, e, removed);
