@@ -323,6 +323,12 @@ def test_a_slide_gives_a_flights_duration_and_no_reasons_of_a_failure(t):
     assert "Expectation failed" in words and "Why it failed" not in words
 
 
+def test_a_folded_write_has_an_arrow_to_each_node_in_mermaid(t):
+    render(t, LED + ROUTINE, "a.mmd").expect(0, err="drew the story")
+    arrows = re.findall(r"(?m)^ *\S+ ->> (\S+) :", t.read("a.mmd"))
+    assert len(arrows) == 24 and len(set(arrows)) == 2
+
+
 def test_a_lost_answer_has_an_arrow_in_mermaid(t):
     lines = 'request ann "add 50" to n1\ndrop n1 -> ann\nsettle\n'
     render(t, LED + lines + ROUTINE, "a.mmd").expect(0)

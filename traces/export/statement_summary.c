@@ -54,7 +54,7 @@ static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t e
     sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, peers));
 }
 
-/* Single messages have an arrow each.  The first takes the collected sentence. */
+/* In a story, each peer has an arrow.  The first takes the collected sentence. */
 static bool add_message_arrows(builder *b, const summary_row *row, int32_t hub)
 {
     bool has_arrow = false;
@@ -84,7 +84,7 @@ static bool add_summary_arrows(builder *b, const summary_row *row)
     }
     if (hub < 0)
         return false;
-    if (row->arrows.ends_piece || (b->s->options.story && row->arrows.lost))
+    if (b->s->options.story)
         return add_message_arrows(b, row, hub);
     const int32_t left = length_min(peers.first, hub);
     const int32_t right = length_max(peers.last, hub);
