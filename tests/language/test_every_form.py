@@ -31,13 +31,14 @@ def spellings(form: str) -> list[str]:
 WORDS = {
     "A": "n1", "B": "n2", "TYPE": "AppendEntries", "FIELD VALUE": "term 1", "CONDITION": "n1 up",
     "OPTION VALUE": "pre_vote on", "NAME VALUE": "pre_vote on", "DURATION": "20ms", "N": "1",
-    "RANGE": "5ms..9ms", "PERCENT": "10%", "CLIENT": "bob", "WORD": "n1", "PARAMETER": "p",
+    "RANGE": "5ms..9ms", "PERCENT": "10%", "CLIENT": "alice", "WORD": "n1", "PARAMETER": "p",
     "FEATURE": "leader_election.re_election", "PLACE": PLACE, "FUNCTION": "count_vote",
     "STATEMENT": STATEMENT, '"command"': '"add 1"', '"query"': '"get"', "  …": "  settle",
     "NODES | NODES | NODES": "n1 | n2 | n3", "NODES | NODES": "n1 | n2 n3", "#ID": "#11",
     "not CONDITION": "not n1 paused", "than NODES": "than n5", "as NAME": "as fresh",
     "NODE -> NODE": "n1 -> n2", "cluster NAME": "cluster n1 n2 n3", "SHAPE": "L-a",
     "VARIABLE VALUE": "length 20ms", "VARIABLE": "shape", "NODE -> CLIENT": "n1 -> alice",
+    "at NODE": "at n1",
 }  # fmt: skip
 
 
@@ -49,7 +50,7 @@ def fillings(form: str, row: Row) -> Iterator[str]:
     lines = (
         re.sub(r"\bNAME\b…?", name, re.sub(r"\bNODES?\b…?", node, form))
         for name in ["old", "fresh", "kv", *own]
-        for node in ("n2", "n1", "n4")
+        for node in ("n2", "n1", "n4", "n5")
     )
     return iter(dict.fromkeys(lines))
 
@@ -58,7 +59,7 @@ BUSY = [
     "cluster 3", "spare n4", "learner n5", "elect n1", "backup n2 as old",
     'request alice "add 1" as old', 'propose n1 "add 1"', 'propose n1 "add 1"',
 ]  # fmt: skip
-HELD = ["n1 <-> n2", "n1 <-> n2 AppendEntries", "AppendEntries", "#11", "disk n2", "persisted n2"]
+HELD = ["n1 <-> n2", "n1 <-> n2 AppendEntries", "AppendEntries", "#11"]
 HELD += ["n1 <-> n2 AppendEntries term 1", "AppendEntries term 1"]
 CONTEXTS = [
     [],
@@ -66,16 +67,24 @@ CONTEXTS = [
     BUSY,
     [*BUSY, "crash n2"],
     [*BUSY, *(f"hold {what}" for what in [*HELD, "noop n2"])],
+    [*BUSY, "hold persisted n2", "settle"],
+    [*BUSY, "disk n2 full", "settle"],
     [*BUSY, "cut n1 <-> n2"],
     [*BUSY, "cut L-a"],
     [*BUSY, "converge", "snapshot n2"],
+    ["cluster 3", "option lease_reads on", "elect n1", "advance 100ms"],
     ["cluster 3", "preset term all 1"],
     ["cluster 3", 'load bob "add 1" every 10ms'],
     ["cluster 3", "site east n1 n2", "site west n3"],
 ]
 # A fault that never strikes fails the scenario. These lines let it strike.
 SEQUELS = {
-    r"drop \w+ -> alice": 'request alice "add 1" to n1\nsettle\n',
+    r"drop \w+ -> alice": "settle\n",
+    r"inject|ignore|refuse": "deliver n1 -> n2\n",
+    r"hold (disk|persisted)|disk \w+ (fail|full)": "settle\n",
+    r"fail app": "settle\nheartbeat n1\nsettle\n",
+    r"corrupt disk n2 entry": "restart n2\n",
+    r"corrupt disk n2 (snapshot|vote)": "restart n2\nexpect n2 crashed\n",
     r"disk \w+ error write": 'propose n1 "add 1"\nsettle\n',
     r"disk \w+ error read": "crash n2\nrestart n2\n",
     r"preempt \w+ at": "timeout n2\nsettle\n",
