@@ -678,13 +678,7 @@ static void remove_needless_tolerance(shrinker *s)
     if (!line || may_need_tolerance(s))
         return;
     shrink_splice(s, line->place.line - 1, line->place.line, "");
-    if (!shrink_adopt_below(s, s->cost + 1))
-        return;
-    /* Some words were needed only under `tolerant`: there, a running node restarts only `with`
-     * an option. */
-    for (size_t i = s->best.setup_n; i < s->best.n; i++)
-        while (try_fewer_words(s, i))
-            continue;
+    shrink_adopt_below(s, s->cost + 1);
 }
 
 /* ---- the whole --------------------------------------------------------------------------- */
