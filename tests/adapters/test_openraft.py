@@ -200,11 +200,12 @@ def test_a_follower_that_reports_a_commit_first_is_not_called_its_committer(t):
 
 
 def test_entries_are_readable_if_only_the_callback_gets_their_error(t):
-    story = """cluster 3; {}; elect n1; hold disk n3; disk n3 error write; propose n1 "add 1"
-        settle; expect n3 crashed and event append n3 index 2 {} times; release disk n3
+    story = """cluster 3; {}; disk n3 error write; propose n1 "add 1"
+        settle; expect n3 crashed and event append n3 index 2 {} times; {}
         restart n3; expect n3 last 1"""
-    cases = {"callback": story.format("option modes callback_errors", 1)}
-    check_cases(t, engine(), {**cases, "result": story.format("", 0)})
+    held = "option modes callback_errors; elect n1; hold disk n3"
+    cases = {"callback": story.format(held, 1, "release disk n3")}
+    check_cases(t, engine(), {**cases, "result": story.format("elect n1", 0, "settle")})
 
 
 def test_a_deferred_snapshot_is_built_at_the_next_trigger(t):

@@ -134,7 +134,8 @@ def check_shrinking(t: Case, row: Row, form: str, is_step: bool, arguments: list
     path.unlink()
     lines = re.findall(rf"^ *({row.name}\b.*?)(?: +#.*)?$", text, re.M)
     assert lines or not is_step, text
-    for keyword in re.findall(r"\[(?!as )([a-z]+)", "".join(row.forms)) if is_step else []:
+    # `restart … with` leaves nodes with different options, which is a part of a failure's cause.
+    for keyword in re.findall(r"\[(?!as |with )([a-z]+)", "".join(row.forms)) if is_step else []:
         for line in lines:
             shorter = re.sub(rf" {keyword}\b.*?(?= as |$)", "", line)
             if shorter != line and f" {keyword}" in form:

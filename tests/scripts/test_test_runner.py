@@ -44,10 +44,8 @@ def checkout(t, tests, languages=""):
         "tests/systems/long_check.sh",
     ):
         shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
-    t.write(
-        "tools/common.sh",
-        Path(ROOT, "tools/common.sh").read_bytes() + b"need() { :; }\nmissing_packages() { :; }\n",
-    )
+    stubs = b"need() { :; }\nneed_python_packages() { :; }\nmissing_packages() { :; }\n"
+    t.write("tools/common.sh", Path(ROOT, "tools/common.sh").read_bytes() + stubs)
 
 
 def run(t, script, *args, **variables):

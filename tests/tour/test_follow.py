@@ -24,7 +24,7 @@ from manual_blocks import (
 )
 
 # What a page needs besides the program: "slow" or "long" is its mark, a path is a file of the
-# checkout, "python3:NAME" is a module of Debian's Python, and any other word is a program.
+# checkout, "python3:NAME" is a module of Python, and any other word is a program.
 NEEDS = {
     "docs/operating/measures.md": "slow",
     "docs/reference/core.md": "slow cc",
@@ -81,8 +81,7 @@ def follow(t, text):
         os.symlink(Path(ROOT, name), t.path(name))
     steps = list(steps_of(text))
     script = "".join(f'{step.command}printf "\\n{END}%d\\n" $?\n' for step in steps)
-    # Debian's programs come first, because the pages name Debian's packages.
-    path = os.pathsep.join([t.path("build"), "/usr/bin", os.environ["PATH"]])
+    path = os.pathsep.join([t.path("build"), os.environ["PATH"]])
     done = subprocess.run(
         ["bash", "-c", script],
         cwd=t.folder,
