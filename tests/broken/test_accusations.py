@@ -68,10 +68,10 @@ def test_check_crashes_a_sole_voter_with_own_files(t):
     t.wavetank("check", "--engine", f"{command} no_sync").expect(1, out="wrong   sole voter")
 
 
-def test_a_new_member_of_etcd_waits_for_a_snapshot_that_lists_it(t):
+def test_a_new_member_of_etcd_gets_a_snapshot_that_lists_it(t):
     engine = Path(ROOT, "build/engines/etcd.so")
     if not engine.exists():
         pytest.skip("needs `tools/engines etcd`")
     script = "cluster 3; spare n4; elect n1; converge; snapshot n1; add n4 learner; settle; "
-    run(t, script + "converge", "--engine", str(engine)).expect(1, out="had no entries")
-    run(t, script + "snapshot n1; converge", "--engine", str(engine)).expect(0)
+    lines = "converge; expect n4 snapshot 2@1 and n4 learners n4"
+    run(t, script + lines, "--engine", str(engine)).expect(0)

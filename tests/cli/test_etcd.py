@@ -97,7 +97,7 @@ def test_each_mode_uses_the_library_in_its_way(t, engine):
             cluster 3; spare n4; option modes "applied_on_disk"; preset elected n1; isolate n4; add n4
             settle; snapshot n1; heal; advance 100ms; expect n4 snapshot 2@1 config n1 n2 n3 n4""",
         "a_follower_applies_late_and_does_not_campaign_before": """
-            cluster 3; option modes "background"; preset elected n1; remove n3; settle
+            cluster 3; option modes "background"; tolerant; preset elected n1; remove n3; settle
             expect n1 config n1 n2 and n2 config n1 n2 n3; campaign n2; expect n2 follower term 1
             await n2 config n1 n2 within 1s; campaign n2; expect n2 term 2""",
         "a_late_follower_catches_up_for_a_transfer": """
@@ -139,8 +139,9 @@ def test_each_mode_uses_the_library_in_its_way(t, engine):
             hold Propose; elect n3; elect n1; release n2 -> n1; settle; expect n1 last 3 state "0" """,
         "unchecked": """
             cluster 3; learner n4; option modes "unchecked"; preset elected n1; add n2 as again
-            settle; expect again ok and n1 last 2 config n1 n2 n3; leave; settle
-            transfer n1 -> n4; expect n1 last 3 transferring nobody""",
+            settle; expect again ok and n1 last 2 config n1 n2 n3; leave as idle; settle
+            transfer n1 -> n4 as move
+            expect idle refused and move refused and n1 last 3 transferring nobody""",
         "conf_change_v2": """
             cluster 3; option modes "conf_change_v2"; preset elected n1; remove n3 as gone; settle
             expect gone ok and n1 config n1 n2 last 2; demote n2 as demoted; settle

@@ -93,13 +93,13 @@ def test_a_frequent_known_bug_hides_no_other(t):
     fuzz(t, *frequent, "--found", "known")
     t.wavetank("fuzz", *frequent, "--known", "known").expect(0, out="0 new findings, 1 known")
     findings, _ = fuzz(t, *frequent, *LOST_VOTE, "--known", "known", "--junit", "fuzz.xml")
-    harm, step, old = findings  # a second vote after a restart, and the unsaved first one
-    check([f["known"] for f in findings] == [False, False, True], findings)
+    harm, *steps, old = findings  # a second vote after a restart; an unsaved grant and own vote
+    check([f["known"] for f in findings] == [False, False, False, True], findings)
     check(old["runs"] > 5 * harm["runs"], findings)
-    new = {os.path.basename(f["file"]) for f in (step, harm)}
+    new = {os.path.basename(f["file"]) for f in (*steps, harm)}
     check(set(scenarios(t, "found")) == new, "only the new ones")
     suite = ElementTree.parse(t.path("fuzz.xml")).getroot()
-    check([suite.get(key) for key in ("tests", "failures", "skipped")] == list("421"), suite.attrib)
+    check([suite.get(key) for key in ("tests", "failures", "skipped")] == list("531"), suite.attrib)
     fixed = without_bugs(t, f"known/{next(iter(scenarios(t, 'known')))}")
     t.wavetank("fuzz", "--seeds", "1..1", "--known", fixed).expect(0, err="shows no finding")
 

@@ -85,7 +85,9 @@ static sim_set possible_votes(const inquiry *q, sim_id id)
 static const char *votes_of_other_term(inquiry *q, sim_id id, sim_set peers)
 {
     const trace_campaign *c = wait_elector(q, id)->campaign;
-    for (sim_id peer = 0; c->term && !q->t->foreign && (peer = sim_next(peers, peer));) {
+    if (!c->term || q->t->foreign)
+        return "";
+    for (sim_id peer = 0; (peer = sim_next(peers, peer));) {
         const trace_call *call = wait_latest_call(q, id, peer, TRACE_CALL_VOTE);
         if (!call || call->campaign != c || !trace_message_arrived(call->reply))
             continue;
