@@ -35,9 +35,10 @@ const cmd cmd_import = {
     .summary = "turn the logs of real servers into a recording",
     .usage = "[OPTIONS] LOG…",
     .text =
-        "Reads the logs of etcd, Consul, Nomad, Vault, Kafka's controllers, ClickHouse Keeper "
-        "or raft-rs. It says who led when, why the leader changed, and which member is "
-        "broken. It also writes a trace for check, render, replay --step and page.\n\n"
+        "Reads the logs of etcd, CockroachDB, Consul, Nomad, Vault, Kafka's controllers, "
+        "ClickHouse Keeper or raft-rs. It says who led when, why the leader changed, and which "
+        "member is broken. It also writes a trace for check, render, replay --step and "
+        "page.\n\n"
         "The report says whether the logs prove a diagnosis, or only suggest it. It quotes "
         "the warnings and errors that it cannot explain. Then it lists who led when, when "
         "there provably was no leader, and when the logs do not show it. Several Raft groups "
