@@ -227,6 +227,39 @@ def test_an_ending_says_no_more_than_its_line(t):
     check(first["may_continue"] and first["ended"] == "b named a leader that may be newer", first)
 
 
+def endings(report):
+    return [(x["server"], x["ended"], x["may_continue"]) for x in report["leaderships"]]
+
+
+def test_a_leader_that_votes_for_its_successor_was_not_replaced_before(t):
+    refusal = "rejecting vote request since we have a leader: from=d leader={0} leader-id={0}"
+    lines = [
+        (0, 'entering follower state: follower="Node at a [Follower]" leader-address='),
+        (1, refusal.format("b")),
+        (3, refusal.format("c")),
+        (3.01, "heartbeat timeout reached, starting election: last-leader-addr=c last-leader-id=c"),
+        (3.01, 'entering candidate state: node="Node at a [Candidate]" term=5'),
+        (3.01, "asking for vote: term=5 from=c address=c"),
+        (3.02, "vote granted: from=c term=5 tally=2"),
+    ]
+    assert endings(imported(t, log(t, "a.log", *lines))) == [
+        ("b", "a newer leader was elected", False),
+        ("c", "c was no longer the leader, according to a", False),
+    ]
+
+
+def test_a_leader_whose_log_begins_with_its_end_may_have_been_the_newest(t):
+    won = (0, "election won: term=4 tally=2")
+    newer = (2, 'peer has newer term, stopping replication: peer="{Voter c c}"')
+    follows = (2, 'entering follower state: follower="Node at b [Follower]" leader-address=')
+    files = [log(t, "a.log", won), log(t, "b.log", newer, follows)]
+    step_down = ("b", "b saw a newer term in a message from c", False)
+    assert endings(imported(t, *files))[1] == step_down
+    # Nor does b's leadership make it certain that the next one is newer than a's.
+    files.append(log(t, "c.log", (3, "failed to contact: server-id=b time=1s")))
+    assert endings(imported(t, *files))[:2] == [("a", "c also acted as leader", True), step_down]
+
+
 def test_a_restart_cites_what_preceded_the_last_line(t):
     for line, topic in (
         ("write 0.wal: no space left on device", "a full disk"),

@@ -81,12 +81,12 @@ static void add_gap(investigation *in)
 }
 
 /* The first leadership of this cluster from `l` on, or NULL. An excerpt can name an older
- * leader after a newer one. Such a leadership ends where it begins, and is skipped. */
+ * leader after a newer one. Such a leadership is skipped. */
 static const trace_leadership *next_in_office(const investigation *in,
                                               const trace_leadership *l)
 {
     const trace_leadership *end = in->history->leaderships + in->history->leaderships_n;
-    while (l < end && l->ended == l->began && l->reason == TRACE_REPLACED)
+    while (l < end && l->is_late)
         l++;
     return l < end && l->began < in->end ? l : NULL;
 }

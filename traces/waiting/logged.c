@@ -297,14 +297,13 @@ static bool explain(outage *o)
 }
 
 /* The latest leadership of the section that lasts, or else the one that has ended last.  One
- * that was already replaced when a line first showed it does not count. */
+ * that a line shows only late does not count. */
 static trace_leadership last_leadership(const trace_leader_history *history, uint32_t section)
 {
     trace_leadership last = {0};
     for (size_t i = 0; i < history->leaderships_n; i++) {
         const trace_leadership *next = &history->leaderships[i];
-        if (next->began->section != section ||
-            (next->ended == next->began && next->reason == TRACE_REPLACED))
+        if (next->began->section != section || next->is_late)
             continue;
         if (!last.began || !next->ended || (last.ended && next->ended >= last.ended))
             last = *next;

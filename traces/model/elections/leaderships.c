@@ -241,18 +241,19 @@ static bool fits_newest_without_term(const succession *s, const claim *c)
     return !latest->resigned || (c->is_indirect && may_be_late && leader->seen);
 }
 
+/* Only its own log counts.  Others show a step-down whenever it votes for its successor. */
 static bool steps_down_promptly(const succession *s, const claim *c)
 {
     const uint64_t until_us = c->event->at_us + TRACE_PROMPT_US;
     for (const trace_event *e = c->event; e < s->end && e->at_us <= until_us; e++)
         if (e->kind == SIM_EVENT_ROLE && e->node_id == c->leader &&
-            e->as->role.to == SIM_FOLLOWER)
+            e->as->role.to == SIM_FOLLOWER && !trace_witness(e))
             return true;
     return false;
 }
 
 /* Whether the claim is about a lower term than the present leader's.  Without a term, that is
- * so if the claimant's log begins just before it steps down, as after a pause. */
+ * assumed if the claimant's log begins just before it steps down, as after a pause. */
 static bool precedes_newest(const succession *s, const claim *c)
 {
     const trace_leadership *newest = newest_of(s);
@@ -336,7 +337,10 @@ static void take_office(succession *s, const claim *c)
     const trace_leadership *newest = newest_of(s);
     s->removed = 0;
     if (precedes_newest(s, c)) {
-        end_leadership(s, added, TRACE_REPLACED, added->began);
+        added->is_late = true;
+        /* Only a term proves that it was replaced.  Otherwise its own step-down will end it. */
+        if (c->term)
+            end_leadership(s, added, TRACE_REPLACED, added->began);
         return;
     }
     const bool shares_term = newest && added->term && added->term == newest->term;

@@ -24,6 +24,7 @@ typedef struct trace_leadership {
     sim_id leader;
     uint64_t term; /* 0: unknown */
     bool indirect; /* only other servers report it */
+    bool is_late;  /* taken to be older than the one in office when a line first shows it */
     trace_ending reason;
     const trace_event *began, *ended; /* ended: NULL while it still leads */
     const trace_event *last_seen;     /* the leader's last own event before the end, or NULL */

@@ -293,7 +293,7 @@ static void read_event(sweep *s, const trace_event *e)
 
 static void begin_leadership(sweep *s, const trace_leadership *l)
 {
-    if (l->ended == l->began && l->reason == TRACE_REPLACED) /* of an earlier term */
+    if (l->is_late)
         return;
     s->current = l;
     s->deserted = s->unlisted = 0;
@@ -616,6 +616,18 @@ static bool is_surely_newer(const trace_leadership *next, const trace_leadership
     return trace_was_elected(next) || (l->term && next->term) || same_follower;
 }
 
+/* The leadership whose first event has ended l, or NULL. */
+static const trace_leadership *replacement_of(const trace_leader_history *h,
+                                              const trace_leadership *l)
+{
+    const trace_leadership *next = l + 1, *const end = h->leaderships + h->leaderships_n;
+    if (l->reason != TRACE_REPLACED || l->ended == l->began)
+        return NULL;
+    while (next < end && next->is_late)
+        next++;
+    return next < end && next->began == l->ended ? next : NULL;
+}
+
 /* A follower that leaves its leader may only be cut off from it. The end is certain if the
  * leader's own end, its successor or a time without a leader follows at once. */
 static void judge_endings(trace_leader_history *h)
@@ -623,8 +635,9 @@ static void judge_endings(trace_leader_history *h)
     const trace_period *p = h->periods, *const end = p ? p + h->periods_n : NULL;
     for (size_t i = 0; i < h->leaderships_n; i++) {
         trace_leadership *l = &h->leaderships[i];
-        if (l->reason == TRACE_REPLACED && i + 1 < h->leaderships_n && l[1].began == l->ended)
-            l->may_continue = !is_surely_newer(l + 1, l);
+        const trace_leadership *replacement = replacement_of(h, l);
+        if (replacement)
+            l->may_continue = !is_surely_newer(replacement, l);
         if (l->reason != TRACE_LOST_BY_FOLLOWERS)
             continue;
         const uint64_t soon_us = l->ended->at_us + TRACE_PROMPT_US;
