@@ -47,7 +47,7 @@ def wake_times(t, text):
 
 
 def disk_after(t, steps):
-    play(t, ["cluster 1", *steps], "--engine-log", "log").expect(0, out="1 passed")
+    play(t, ["cluster 1", "tolerant", *steps], "--engine-log", "log").expect(0, out="1 passed")
     return calls(t, "start")[-1]["disk"]
 
 

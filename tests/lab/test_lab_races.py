@@ -30,9 +30,12 @@ START_IS_DEPOSED = f"""{ELECTED}{stop("n1", "Start", "rf.mu.Lock()")}
     proceed n1
     propose n2 "add 2" as two
     await two ok within 2s"""
+# n1 has nothing from a leader of term 2, which it might just be passing on.
 SENDER_IS_DEPOSED = f"""{ELECTED}{stop("n1", "replicate", "rf.mu.Lock()")}
     heartbeat n1
-    {DEPOSED}
+    settle
+    timeout n2
+    deliver n2 -> n1
     proceed n1"""
 ENTRIES_ARE_REPLACED = f"""{ELECTED}isolate n1
     propose n1 "add 1"
