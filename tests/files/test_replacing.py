@@ -223,6 +223,8 @@ def test_its_own_output_is_replaced_atomically_and_keeps_its_permissions(t):
     for output, path in each_output(t):
         attempt(t, output).expect(0)
         path.chmod(0o662)
+        if output.path.startswith("site/"):  # `docs --into` leaves a current file alone
+            t.write("x.scenario", t.read("x.scenario").replace('section "s', 'section "ss'))
         with path.open("rb") as reader:
             attempt(t, output).expect(0)
             is_kept = output.is_read or output.path.startswith("out/metadata/")
@@ -280,9 +282,10 @@ def test_a_link_stays_and_the_rules_apply_to_its_target(t):
         attempt(t, output).expect(0)
         check(path.is_symlink() and target.stat().st_size, f"{output}: not through the link")
         if output in RECORDED:
-            target.write_text("my notes\n")
+            edited = target.read_bytes() + b"\n"
+            target.write_bytes(edited)
             attempt(t, output).expect(2, err="which was edited")
-            check(target.read_text() == "my notes\n", f"{output}: the edit is lost")
+            check(target.read_bytes() == edited, f"{output}: the edit is lost")
 
 
 def test_the_table_has_every_option_that_writes(t):

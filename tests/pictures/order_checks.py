@@ -584,12 +584,14 @@ class Reader:
 
 
 def svg_faults(facts, s):
-    """`s` is a Section of figure_checks.py.  A band ends at the next row of a node."""
+    """`s` is a Section of figure_checks.py.  A band ends at the next step of a node.  A row that
+    begins with a send is none: it only starts an arrow whose step another band counts."""
     yield from effect_faults(s)
     yield from start_faults(s)
     for seq, words in s.bands.items():
         if ROUNDS.search(words):
-            end = min([x for x in s.labels if x > seq], default=facts.events[-1]["seq"] + 1)
+            steps = [x for x in s.labels if x > seq and facts.all[x - 1]["kind"] != "send"]
+            end = min(steps, default=facts.events[-1]["seq"] + 1)
             for why in round_faults(facts, " ".join(words.split()), seq, end, Counter()):
                 yield f"{why}, in {words!r}"
 

@@ -56,6 +56,7 @@ def test_the_diagrams_of_random_runs_are_true_and_can_be_read(t):
         pytest.param("writes", 1015, id="TCP has delivered to a paused node before a cut"),
         pytest.param("writes", 1018, id="a pause follows a band of turns"),
         pytest.param("dense", 2746, id="a stale snapshot is refused", marks=pytest.mark.slow),
+        pytest.param("reactions", 1033, id="an arrow starts in a counted campaign"),
         pytest.param("figures", 1018, id="a band ends at a campaign whose messages are hidden"),
         pytest.param("failing figures", 1025, id="a figure cites no skipped line"),
         pytest.param("stories at sites", 1024, id="a cut begins while an answer travels"),
