@@ -223,7 +223,7 @@ def test_a_wrong_prev_is_one_cause_for_all_commands(t):
     for number, script in enumerate(scripts):
         t.scenario(f"own/{number}.scenario", f"cluster 2\nelect n1\n{script}\nsettle\n")
     (cause,) = conformance(t, engine, "--scenarios", "own", "--seeds", "none")
-    assert "sends AppendEntries from n1 with prev 2@1" in cause["summary"]
+    assert "n1 sends AppendEntries with prev 2@1" in cause["summary"]
     assert len(cause["scenarios"]) == len(scripts)
 
 
