@@ -283,8 +283,11 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     if is_repeated("native", folder):
         return []
     log = Path(folder, "peak")
+    # By default, glibc keeps more of the freed memory once it has seen a large block.
+    limits = "MALLOC_TRIM_THRESHOLD_=1048576", "MALLOC_MMAP_THRESHOLD_=1048576"
+    wrapper = "env", *limits, "time", "-f%M", f"-qo{log}"
     with sampled_memory() as samples:
-        search = fuzz(folder, "--seeds", seeds(int(runs)), wrapper=("time", "-f%M", f"-qo{log}"))
+        search = fuzz(folder, "--seeds", seeds(int(runs)), wrapper=wrapper)
     print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
     record("false-findings.native", f"{len(search.findings)} in {search.summary['runs']:,} runs")
     text = f"{len(search.findings)} findings in {runs} runs"

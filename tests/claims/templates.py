@@ -10,6 +10,16 @@ SOURCES = [
     *(x for x in sorted(TRACES.glob("waiting/*.c")) if x.name not in WITHOUT_TEMPLATES),
     *(TRACES / f"picture/{x}.c" for x in ("summary", "summary_words", "summary_requests")),
 ]
+# Only stories have these, and tests/pictures/test_story.py has their cases.
+OF_STORIES = {
+    " from here on)",
+    "from now on,",
+    "no longer held",
+    "(no entries)",
+    "as expected:",
+    "(not applied again)",
+}
+WITHOUT_LINE = "the script"  # stands for the line of a rule that has none
 LITERAL = r'"(?:[^"\\\n]|\\.)*"'
 PLACEHOLDER = r"%[-.*\d]*(?:s|z?u|c)|[%#@~$]"
 
@@ -29,7 +39,7 @@ def templates():
             )
             if len(re.findall(r"[a-zA-Z]{2,}", re.sub(PLACEHOLDER, " ", text))) > 1 and " " in text:
                 found.setdefault(text, path.name)
-    return found
+    return {x: name for x, name in found.items() if x not in {*OF_STORIES, WITHOUT_LINE}}
 
 
 def is_in(form, lines):

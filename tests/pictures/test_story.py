@@ -196,6 +196,10 @@ def test_a_folder_and_a_summary_have_no_story(t):
             'request ann "add 50" to n1 as w\ndrop n1 -> ann\nsettle\nretry w\nsettle\n',
             "(a retry) to n2 n3: ok, returns 50 (not applied again)",
         ),
+        (
+            "isolate n3\nadvance 700ms\nexpect n3 candidate\ncrash n3\n",
+            "n3 stands in terms 2– ~ campaigns from here on) ~ as expected: n3 candidate",
+        ),
         ('read n2 "get"\nsettle\n', "ReadIndex n2 → n1 ~ ReadIndexReply n1 → n2 read index 1"),
         (
             'propose n1 "add 50"\ndeliver n1 -> n2\ndrop n1 -> n3\ndrop n2 -> n1\n',
