@@ -24,7 +24,6 @@ expect all state "5"
 def test_it_gets_snapshots(t):
     t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
     replace(t, "mine/main.go", "s.node.Apply(next.Index, next.Term, next.Command)", OWN_DIGEST)
-    replace(t, "mine/main.go", '\t"wavetank"\n', '\t"fmt"\n\t"wavetank"\n')
     go(t, "mine", "run", "wavetank/goroutines/builder")
     t.wavetank("run", "--engine", "mine/engine", t.scenario("x.scenario", STORY)).expect(0)
     t.wavetank("check", "--engine", "mine/engine").expect(0, out="ok      snapshot kept")
