@@ -49,6 +49,7 @@ def test_the_last_membership_of_a_former_leader_counts(t):
     """n2 has not applied the removal of n3 and n4 when it shows what n1 committed after it."""
     steps = [
         "cluster 4",
+        "tolerant",
         step("n1", save(1, "n1"), append(1, *LOG), role="leader"),
         step("n2", save(1), append(1, *LOG)),
         step("n3", save(1), append(1, *LOG[:2])),
