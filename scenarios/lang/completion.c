@@ -462,7 +462,8 @@ static readings match_node_conditions(matcher *m, readings from)
     return to;
 }
 
-/* Conditions with `and` or `or` between them, each with an optional `not`. */
+/* Conditions with `and` or `or` between them, each with an optional `not`.  `any` may stand
+ * before nodes. */
 static readings match_condition(matcher *m, readings from)
 {
     readings to = 0;
@@ -472,7 +473,8 @@ static readings match_condition(matcher *m, readings from)
         tried |= start;
         start |= match_keywords(m, "not", start);
         to |= match_rows(m, "", start);
-        to |= match_node_conditions(m, start);
+        const readings after_any = match_keywords(m, "any", start);
+        to |= match_node_conditions(m, start | after_any);
         const readings after_request = take_word(m, start, is_of_kind, "request");
         to |= match_rows(m, "NAME", match_keywords(m, "not", after_request));
         if (lang_has_word("await settle", m->command))
