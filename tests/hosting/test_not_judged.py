@@ -70,6 +70,12 @@ def test_a_part_stays_until_a_run_has_exercised_it(t: Case) -> None:
     assert left(idle) - left(f"{idle}snapshot n1\nsettle\n") == {"snapshots"}
 
 
+def test_a_random_run_of_conformance_exercises_parts(t: Case) -> None:
+    engine = built("tests/engines/styles/styled_plugin.so")
+    only = "--seeds", "1..10", "--scenarios", t.scenario("boot.scenario", "cluster 3\n")
+    assert "snapshots" not in summary(t, "conformance", *only, engine)["engines"][0]["not_judged"]
+
+
 def test_the_built_in_core_leaves_nothing_out(t: Case) -> None:
     t.wavetank(*SEARCH, "1..1").expect(0, out="\nAll optional checks", not_out="known cause")
     assert summary(t, *SEARCH, "1..1")["not_judged"] == []

@@ -348,6 +348,7 @@ static void examine_seed(task_state *state, uint64_t seed)
     state->result.caveats.had_storage_error = state->played->caveats.had_storage_error;
     state->result.caveats.has_vote = state->played->caveats.has_vote;
     state->result.caveats.has_acknowledgment = state->played->caveats.has_acknowledgment;
+    state->result.caveats.exercised = state->played->caveats.exercised;
     state->result.caveats.broken = state->played->caveats.broken;
     if (played == VERDICT_NOT_APPLICABLE)
         state->result.result = played;
