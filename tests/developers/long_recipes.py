@@ -110,6 +110,8 @@ def test_the_event_field_is_written_read_and_documented(t):
 WORN = """cluster 3
 preset elected n1
 disk n2 n3 worn
+propose n1 "add 2"
+advance 1s
 propose n1 "add 1" as w
 advance 50ms
 expect w ok
@@ -117,10 +119,10 @@ expect w ok
 
 
 def test_a_new_fault_is_cited_drawn_and_repaired(t):
-    reason, repair = "n2 and n3 have worn disks (line 3).", "with `disk n2 n3 ok` before line 5"
+    reason, repair = "n2 and n3 have worn disks (line 3).", "with `disk n2 n3 ok` before line 7"
     t.wavetank("run", "--svg", t.write("x.scenario", WORN)).expect(1, out=[reason, repair])
     assert ">disk worn<" in t.read("out/svg/x_1.svg")
-    repaired = WORN.replace("advance", "disk n2 n3 ok\nadvance")
+    repaired = WORN.replace("advance 50", "disk n2 n3 ok\nadvance 50")
     t.wavetank("run", t.write("y.scenario", repaired)).expect(0)
 
 
