@@ -132,12 +132,22 @@ static bool asks_who_leads(const trace *t, words clause, words actual)
     return ends_clause(next) || word_is(*actual, "there");
 }
 
+/* The node in "n1", or in the "n1," of "leader n1, which has no quorum"; or "". */
+static const char *node_before_comma(const trace *t, const char *word)
+{
+    const size_t len = strcspn(word, ",");
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(t->header.nodes_n), id));)
+        if (strlen(t->names[id]) == len && strncmp(t->names[id], word, len) == 0)
+            return t->names[id];
+    return "";
+}
+
 /* The actual value is "leader n1", "no leader" or "there is no leader". */
 static void add_leader(const trace *t, words clause, words actual, bool holds, trace_parts *out)
 {
     if (!word_is(*actual, "leader there") && !word_is(actual[1], "leader"))
         return;
-    const char *leader = word_is(*actual, "leader") ? node_or_empty(t, actual[1]) : "";
+    const char *leader = word_is(*actual, "leader") ? node_before_comma(t, actual[1]) : "";
     trace_parts_add(out, (sim_condition_part){.subject = *clause,
                                               .about = leader,
                                               .wanted = node_or_empty(t, clause[1]),

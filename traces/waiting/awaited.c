@@ -133,6 +133,20 @@ static sim_id representative_of(const inquiry *q, const sim_site *site)
     return sim_next(running ? running : site->nodes & q->all, 0);
 }
 
+/* Whether the node that an expectation asks for leads, but is paused, cut off or challenged.
+ * Its role alone does not tell: a part that was recovered from text may have held. */
+static bool has_leader_without_quorum(const inquiry *q, const goal *g)
+{
+    const bool is_asked_for = g->id && (g->target == g->id || !*g->part->wanted);
+    if (!is_asked_for || q->now->kind != SIM_EVENT_EXPECT ||
+        !wait_role_is(q, g->id, SIM_LEADER))
+        return false;
+    for (sim_id id = 0; (id = sim_next(wait_voters(q, g->id) & q->all, id));)
+        if (wait_campaigns(q, id) || wait_node(q, id)->term > wait_node(q, g->id)->term)
+            return true;
+    return !sim_has(q->running, g->id) || !wait_reaches_quorum(q, g->id);
+}
+
 /* The condition asks for a leader: another than the present one, one at a site, a certain node,
  * or any. */
 static void explain_leader(inquiry *q, const goal *g)
@@ -144,6 +158,8 @@ static void explain_leader(inquiry *q, const goal *g)
         wait_for_leadership(q, representative_of(q, site));
     else if (g->target && g->target != q->leader)
         wait_for_leadership(q, g->target);
+    else if (has_leader_without_quorum(q, g))
+        wait_for_leader_with_quorum(q, g->id);
     else if (!g->target && g->id)
         explain_role(q, g);
     else if (!q->leader)

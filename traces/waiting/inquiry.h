@@ -341,6 +341,8 @@ bool wait_for_calls(inquiry *q, sim_id leader, sim_set peers);
 
 void wait_say_leader(inquiry *q, wait_rank rank);
 void wait_explain_no_leader(inquiry *q);
+/* For a leader that does not satisfy the condition `leader`: it is paused, or has no quorum. */
+void wait_for_leader_with_quorum(inquiry *q, sim_id leader);
 /* False: the leader reaches a quorum. */
 bool wait_explain_lost_quorum(inquiry *q, sim_id leader);
 /* A leader without a quorum blocks the cluster only if no other server replaces it. */

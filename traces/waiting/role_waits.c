@@ -27,6 +27,19 @@ void wait_explain_no_successor(inquiry *q, sim_id leader)
         wait_for_election(q, q->all & ~sim_one(leader));
 }
 
+/* The wait ends if the leader gets its quorum back, or if another server replaces it. */
+void wait_for_leader_with_quorum(inquiry *q, sim_id leader)
+{
+    if (wait_say_no_voter_left(q, leader))
+        return;
+    const bool is_paused = wait_blame(q, sim_one(leader), WAIT_STOPS);
+    if (!is_paused)
+        wait_explain_lost_quorum(q, leader);
+    const sim_set others = q->all & ~sim_one(leader);
+    if (wait_voters(q, leader) & others)
+        wait_for_election(q, others);
+}
+
 void wait_say_leader(inquiry *q, wait_rank rank)
 {
     wait_cite(q, wait_elected(q, q->leader));
