@@ -231,9 +231,9 @@ def test_the_first_election_and_a_plain_write_stay_folded(t):
 
 
 def test_a_copy_stands_below_the_refusal_that_precedes_it(t):
-    lines = 'isolate n3\npropose n1 "add 50"\nsettle\nheal\npropose n1 "add 60"\nsettle\n'
-    told = story(t, LED + lines + ROUTINE)
-    assert re.search(r'writes "add 60" to n2:.*n3 → n1 refused.*n3 appends 2@1…3@1', told, re.S)
+    lacks_no_op = "cluster 3\nisolate n3\nelect n1\nheal\ntimeout n2\nsettle until n2 leader\n"
+    told = story(t, lacks_no_op + 'propose n2 "add 60"\nsettle\n' + ROUTINE)
+    assert re.search(r'"add 60"(?![^\n]*n3).*n3 → n2 refused.*n3 appends 1@1…3@2', told, re.S), told
 
 
 def test_a_preparation_leaves_one_row_and_a_failure_stands_out(t):
