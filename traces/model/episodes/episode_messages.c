@@ -380,6 +380,7 @@ static size_t chapter_of(const episode_survey *s)
     return survey->chapter;
 }
 
+/* The result is valid until the next call. */
 static told_kind *kind_of(const episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
@@ -469,8 +470,9 @@ static void read_routine_loss(episode_survey *s, const trace_event *drop)
     if (s->has_load || s->story->is_brief ||
         sim_has(s->messages->cut_before[head->from], head->to))
         return;
-    tell_or_count(s, drop, /*stands_alone=*/false);
+    kind->message = tell(s, drop, /*stands_alone=*/false);
     kind->chapter = SIZE_MAX;
+    kind->link_fault = *episode_link(s, head->from, head->to);
 }
 
 static void note_event(episode_survey *s, const trace_event *e)
