@@ -17,13 +17,18 @@
 
 enum { WINDOW_EVENTS = 1 << 17 };
 
-/* What the judged events have shown. */
-typedef struct step_findings {
-    const trace_rule *rule; /* of the first unsafe step, or NULL */
+typedef struct unsafe_step {
+    const trace_rule *rule;
     sim_id node;
     uint64_t seq;
     uint32_t line;
     char deed[512];
+} unsafe_step;
+
+/* What the judged events have shown. */
+typedef struct step_findings {
+    unsafe_step *at; /* the first one for each rule, in the order of the run */
+    size_t n, capacity;
     uint64_t broken_waivers;
     bool has_excused_step;
 } step_findings;
@@ -48,48 +53,42 @@ bool step_watch_is_needed(const sim_engine *engine, bool has_bugs)
     return engine != &sim_engine_native || has_bugs;
 }
 
-/* A step can break several rules, and a scenario may expect the violation of only one of their
- * invariants.  `ended` is the cluster after its run, or NULL. */
-static bool can_be_raised(const sim *ended, const trace_rule *rule)
+static bool has_rule(const step_findings *findings, const trace_rule *rule)
 {
-    return !ended || !sim_violation_awaits_another(ended, rule->name);
+    for (size_t i = 0; i < findings->n; i++)
+        if (findings->at[i].rule == rule)
+            return true;
+    return false;
 }
 
-static const trace_breach *first_unsafe(const trace_breaches *found, const sim *ended)
-{
-    for (size_t i = 0; i < found->n; i++)
-        if (found->at[i].is_unsafe && can_be_raised(ended, found->at[i].rule))
-            return &found->at[i];
-    return NULL;
-}
-
-static void add_findings(const trace *t, const trace_breaches *found, const sim *ended,
-                         step_findings *out)
+static void add_findings(const trace *t, const trace_breaches *found, step_findings *out)
 {
     out->broken_waivers |= found->broken_waivers;
     out->has_excused_step |= found->has_excused_step;
-    const trace_breach *first = first_unsafe(found, ended);
-    if (!first || (out->rule && can_be_raised(ended, out->rule)))
-        return;
-    const trace_event *step = &t->events[first->seq - 1];
-    out->rule = first->rule;
-    out->node = first->node;
-    out->seq = bare_trace_run_seq(step);
-    out->line = step->line;
-    (void)snprintf(out->deed, sizeof out->deed, "%s", first->deed);
+    for (size_t i = 0; i < found->n; i++) {
+        const trace_breach *breach = &found->at[i];
+        if (!breach->is_unsafe || has_rule(out, breach->rule))
+            continue;
+        const trace_event *event = &t->events[breach->seq - 1];
+        unsafe_step step = {.rule = breach->rule,
+                            .node = breach->node,
+                            .seq = bare_trace_run_seq(event),
+                            .line = event->line};
+        (void)snprintf(step.deed, sizeof step.deed, "%s", breach->deed);
+        SIM_LIST_ADD(out, step);
+    }
 }
 
 /* Adds the findings of a stretch.  An engine that turns out to put inputs aside may have done
  * so in the earlier windows too, and then their steps were misread. */
-static void judge_stretch(step_watch *watch, trace_stretch *stretch, const sim *ended,
-                          step_findings *out)
+static void judge_stretch(step_watch *watch, trace_stretch *stretch, step_findings *out)
 {
     const bool was_deferring = stretch->habits.defers_inputs;
     trace_breaches found;
     trace_breaches_find_unsafe(watch->events, stretch, &found);
     if (stretch->habits.defers_inputs && !was_deferring)
-        *out = (step_findings){0};
-    add_findings(watch->events, &found, ended, out);
+        *out = (step_findings){.at = out->at, .capacity = out->capacity};
+    add_findings(watch->events, &found, out);
     trace_breaches_free(&found);
     trace_forget(watch->events);
 }
@@ -99,7 +98,7 @@ static void move_window(step_watch *watch)
     const uint64_t window = watch->options.window;
     watch->options.finds_remarks = false;
     watch->stretch.last = watch->events->events_n - (window / 4);
-    judge_stretch(watch, &watch->stretch, NULL, &watch->earlier);
+    judge_stretch(watch, &watch->stretch, &watch->earlier);
     watch->events = bare_trace_thin(watch->events, window / 2);
     watch->stretch.judged = watch->events->events_n - (window / 4);
     watch->stretch.last = 0;
@@ -134,12 +133,31 @@ static void take_text(void *self, uint64_t seq, sim_library_text what, const cha
         sim_text_add(&watch->boot_reports, text, len);
 }
 
-static step_findings judge_to_end(step_watch *watch, const sim *ended)
+/* The run can go on afterwards.  The caller frees `at` of the result. */
+static step_findings judge_to_end(step_watch *watch)
 {
-    step_findings all = watch->earlier;
+    const step_findings *earlier = &watch->earlier;
+    step_findings all = {.broken_waivers = earlier->broken_waivers,
+                         .has_excused_step = earlier->has_excused_step};
+    for (size_t i = 0; i < earlier->n; i++)
+        SIM_LIST_ADD(&all, earlier->at[i]);
     trace_stretch stretch = watch->stretch;
-    judge_stretch(watch, &stretch, ended, &all);
+    judge_stretch(watch, &stretch, &all);
     return all;
+}
+
+/* A run can break several rules, and a scenario may expect the violation of only one of their
+ * invariants.  Returns the line of the step, or 0. */
+static uint32_t raise_first_step(const step_findings *found, sim *cluster)
+{
+    for (size_t i = 0; i < found->n; i++) {
+        const unsafe_step *step = &found->at[i];
+        if (sim_violation_awaits_another(cluster, step->rule->name))
+            continue;
+        sim_violation_raise_step(cluster, step->rule->name, step->node, step->seq, step->deed);
+        return step->line;
+    }
+    return 0;
 }
 
 /* Judges the run by all rules, unless it has outgrown its window.  Returns whether it keeps
@@ -164,18 +182,22 @@ static uint32_t make_last_check(void *self, sim *cluster)
     watch->has_ended = true;
     if (keeps_all_rules(watch))
         return 0;
-    const step_findings found = judge_to_end(watch, cluster);
+    const step_findings found = judge_to_end(watch);
     sim_add_broken_waivers(cluster, found.broken_waivers);
     if (found.has_excused_step)
         sim_note_excused_step(cluster);
-    if (found.rule)
-        sim_violation_raise_step(cluster, found.rule->name, found.node, found.seq, found.deed);
-    return found.line;
+    const uint32_t line = raise_first_step(&found, cluster);
+    free(found.at);
+    return line;
 }
 
 bool step_watch_has_unsafe_step(step_watch *watch)
 {
-    return !watch->has_ended && judge_to_end(watch, NULL).rule;
+    if (watch->has_ended)
+        return false;
+    const step_findings found = judge_to_end(watch);
+    free(found.at);
+    return found.n > 0;
 }
 
 step_remarks step_watch_find_remarks(step_watch *watch)
@@ -250,6 +272,7 @@ void step_watch_free(step_watch *watch)
     if (!watch)
         return;
     trace_free(watch->events);
+    free(watch->earlier.at);
     sim_text_free(&watch->boot_reports);
     free(watch);
 }

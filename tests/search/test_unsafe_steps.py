@@ -49,6 +49,15 @@ def test_a_scenario_can_waive_or_expect_it(t):
         t.wavetank("run", BUG, x).expect(code)
 
 
+@pytest.mark.parametrize("length", ["10ms", "1400s"])
+@pytest.mark.parametrize("invariant", ["monotonic term", "Election Safety"])
+def test_each_of_two_broken_rules_can_be_expected_however_long_the_run_is(t, invariant, length):
+    """Steps are judged in windows of 131,072 events, and the long run has more."""
+    text = f'{OLD_VOTE}advance {length}\nexpect violation "{invariant}"\n'
+    x = t.scenario("x.scenario", text)
+    t.wavetank("run", "--no-trace", BUG, "--bug=term_not_durable", x).expect(0, out="as expected")
+
+
 LONGER_LOG = """cluster 3
 spare n4
 bug vote_by_length
