@@ -17,5 +17,11 @@
       <artifactId>slf4j-jdk14</artifactId>
       <version>2.0.20</version>
     </dependency>
+    <!-- MicroRaft asks for SLF4J 1.7, which ignores a logger of SLF4J 2. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <version>2.0.20</version>
+    </dependency>
   </dependencies>
 </project>

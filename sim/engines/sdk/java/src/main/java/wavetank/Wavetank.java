@@ -108,7 +108,7 @@ public final class Wavetank {
     /**
      * Shows the records of java.util.logging and System.Logger from this level on beside their events.
      * Unless {@link #isLogging}, only SEVERE ones are formatted. For SLF4J, add slf4j-jdk14 to the class
-     * path. Call it once, before {@link #run}.
+     * path, in the version of slf4j-api. Call it once, before {@link #run}.
      */
     public static void connectLogging(Level level) {
         switchLogging = LogLines.connect(level);
