@@ -56,9 +56,10 @@ const edits = new EventEmitter();
 let published;
 const nextDiagnostics = () => new Promise((resolve) => (published = resolve));
 const showMessage = async (message) => void shown.messages.push(message);
+const log = { info: console.error, warn: console.error, error: console.error };
 
 const vscode = {
-  version: "1.82.0",
+  version: "1.91.0",
   env: { appName: "stand-in", language: "en" },
   EventEmitter,
   Uri: { parse: parseUri },
@@ -82,11 +83,13 @@ const vscode = {
   CodeActionKind: {},
   CompletionTriggerKind: { Invoke: 0 },
   DiagnosticSeverity: {},
+  LogLevel: { Trace: 1, Info: 3 },
   window: namespace({
-    createOutputChannel: () => ({ append() {}, appendLine() {}, dispose() {} }),
+    createOutputChannel: () => namespace({ ...disposable, ...log, logLevel: vscode.LogLevel.Info }),
     showErrorMessage: showMessage,
     showWarningMessage: showMessage,
     tabGroups: namespace({ all: [] }),
+    visibleTextEditors: [{ document: scenario }],
   }),
   workspace: namespace({
     textDocuments: [scenario],
