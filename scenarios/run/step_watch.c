@@ -17,17 +17,18 @@
 
 enum { WINDOW_EVENTS = 1 << 17 };
 
-typedef struct unsafe_step {
+typedef struct broken_rule {
     const trace_rule *rule;
     sim_id node;
     uint64_t seq;
+    sim_us at_us;
     uint32_t line;
     char deed[512];
-} unsafe_step;
+} broken_rule;
 
 /* What the judged events have shown. */
 typedef struct step_findings {
-    unsafe_step *at; /* the first one for each rule, in the order of the run */
+    broken_rule *at; /* all that the first unsafe step has broken */
     size_t n, capacity;
     uint64_t broken_waivers;
     bool has_excused_step;
@@ -53,12 +54,10 @@ bool step_watch_is_needed(const sim_engine *engine, bool has_bugs)
     return engine != &sim_engine_native || has_bugs;
 }
 
-static bool has_rule(const step_findings *findings, const trace_rule *rule)
+/* A step goes on after its writes, as long as they take no time. */
+static bool is_same_step(const broken_rule *first, sim_id node, const trace_event *e)
 {
-    for (size_t i = 0; i < findings->n; i++)
-        if (findings->at[i].rule == rule)
-            return true;
-    return false;
+    return node == first->node && e->at_us == first->at_us && e->line == first->line;
 }
 
 static void add_findings(const trace *t, const trace_breaches *found, step_findings *out)
@@ -67,15 +66,16 @@ static void add_findings(const trace *t, const trace_breaches *found, step_findi
     out->has_excused_step |= found->has_excused_step;
     for (size_t i = 0; i < found->n; i++) {
         const trace_breach *breach = &found->at[i];
-        if (!breach->is_unsafe || has_rule(out, breach->rule))
-            continue;
         const trace_event *event = &t->events[breach->seq - 1];
-        unsafe_step step = {.rule = breach->rule,
-                            .node = breach->node,
-                            .seq = bare_trace_run_seq(event),
-                            .line = event->line};
-        (void)snprintf(step.deed, sizeof step.deed, "%s", breach->deed);
-        SIM_LIST_ADD(out, step);
+        if (!breach->is_unsafe || (out->n && !is_same_step(out->at, breach->node, event)))
+            continue;
+        broken_rule broken = {.rule = breach->rule,
+                              .node = breach->node,
+                              .seq = bare_trace_run_seq(event),
+                              .at_us = event->at_us,
+                              .line = event->line};
+        (void)snprintf(broken.deed, sizeof broken.deed, "%s", breach->deed);
+        SIM_LIST_ADD(out, broken);
     }
 }
 
@@ -146,12 +146,12 @@ static step_findings judge_to_end(step_watch *watch)
     return all;
 }
 
-/* A run can break several rules, and a scenario may expect the violation of only one of their
+/* A step can break several rules, and a scenario may expect the violation of only one of their
  * invariants.  Returns the line of the step, or 0. */
 static uint32_t raise_first_step(const step_findings *found, sim *cluster)
 {
     for (size_t i = 0; i < found->n; i++) {
-        const unsafe_step *step = &found->at[i];
+        const broken_rule *step = &found->at[i];
         if (sim_violation_awaits_another(cluster, step->rule->name))
             continue;
         sim_violation_raise_step(cluster, step->rule->name, step->node, step->seq, step->deed);

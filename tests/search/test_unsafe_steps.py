@@ -51,11 +51,17 @@ def test_a_scenario_can_waive_or_expect_it(t):
 
 @pytest.mark.parametrize("length", ["10ms", "1400s"])
 @pytest.mark.parametrize("invariant", ["monotonic term", "Election Safety"])
-def test_each_of_two_broken_rules_can_be_expected_however_long_the_run_is(t, invariant, length):
+def test_each_rule_that_the_first_unsafe_step_breaks_can_be_expected(t, invariant, length):
     """Steps are judged in windows of 131,072 events, and the long run has more."""
-    text = f'{OLD_VOTE}advance {length}\nexpect violation "{invariant}"\n'
-    x = t.scenario("x.scenario", text)
-    t.wavetank("run", "--no-trace", BUG, "--bug=term_not_durable", x).expect(0, out="as expected")
+    text = f'cluster 2\nelect n2\nadvance {length}\nexpect violation "{invariant}"\n'
+    bugs = "--bug=term_not_durable", "--bug=vote_not_durable"
+    t.wavetank("run", "--no-trace", *bugs, t.scenario("x.scenario", text)).expect(0)
+
+
+def test_a_later_unsafe_step_does_not_meet_the_expectation(t):
+    x = t.scenario("x.scenario", f'{OLD_VOTE}expect violation "Election Safety"\n')
+    t.wavetank("run", BUG, x).expect(0)
+    t.wavetank("run", BUG, "--bug=term_not_durable", x).expect(1, out="expected violation")
 
 
 LONGER_LOG = """cluster 3
