@@ -133,6 +133,20 @@ def test_a_reason_names_the_line(t):
     )
 
 
+@pytest.mark.parametrize("verb", ["ignore", "refuse"])
+def test_a_healed_cut_is_not_blamed_for_the_time_in_which_a_rule_acts(t, verb):
+    script = f"""
+        {LED}; crash n2; isolate n3; {WRITE} as w; advance 20ms
+        {verb} n1 -> n3 AppendEntries "it sleeps"; heal; advance 100ms
+        release n1 -> n3 AppendEntries; await w ok within 100ms"""
+    run(t, script).expect(0)
+    events = map(json.loads, t.lines("out/json/x.trace.jsonl"))
+    commit = max(event["seq"] for event in events if event.get("kind") == "commit")
+    keys = f":goto {commit}\n:why\n"
+    why = t.wavetank("replay", "--step", "out/json/x.trace.jsonl", stdin=keys).expect(0).out
+    assert re.findall(r"(\d+)ms .*\(cut, line 5\)", why) == ["50"], why
+
+
 def test_the_harm_is_judged(t):
     lie = 'inject n2 -> n1 AppendEntriesReply ok yes match 2 "it confirms what it lacks"'
     script = f'{LED}; ignore n1 -> n2 n3 "x"; {WRITE}; {lie}; settle'

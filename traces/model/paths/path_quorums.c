@@ -22,6 +22,7 @@
 #include "traces/model/node_options.h"
 #include "traces/model/paths/path_walk.h"
 #include "traces/model/replies.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/sites.h"
 
 #include <stdlib.h>
@@ -108,12 +109,19 @@ static bool is_refused(const call *c)
     return c->reply && trace_envelope_of(c->reply)->answer == TRACE_NO;
 }
 
+static bool is_caught(const call *c)
+{
+    return c->arrival && trace_is_caught(c->arrival);
+}
+
 /* The lost message that the leader has yet to make up for after this call, or NULL.  `loss` is
  * the same before the call. */
 static const trace_event *loss_after(const call *c, const trace_event *loss, bool needs_entries)
 {
     if (c->lost)
         return c->lost;
+    if (is_caught(c)) /* from here on, the script keeps the voter behind */
+        return NULL;
     const bool is_answered = c->reply && c->end;
     if (!loss || !is_answered)
         return loss;
@@ -181,7 +189,10 @@ static void walk_detour(path_walk *w, bool needs_entries, const trace_event *unt
         const call c = call_of(w, calls->at[i], until);
         walk_gap(w, loss, c.send);
         /* A refusal or a snapshot after a loss is taken to mean that the voter catches up. */
-        if (loss && (is_refused(&c) || trace_envelope_of(c.send)->rpc == TRACE_RPC_SNAPSHOT))
+        if (is_caught(&c))
+            w->context.behind = (trace_fault){0};
+        else if (loss &&
+                 (is_refused(&c) || trace_envelope_of(c.send)->rpc == TRACE_RPC_SNAPSHOT))
             w->context.behind = trace_model_transit(w->m, loss, until->seq).fault;
         walk_call(w, &c, until);
         loss = loss_after(&c, loss, needs_entries);
