@@ -490,7 +490,9 @@ const scenario_command_info lang_history_conditions[] = {
              "follow it, every line runs, so that later lines can show and expect the harm. No "
              "invariant is checked after the violation. If the engine or the simulator cannot "
              "go on, the scenario fails. The verdict names the invariant, and `run --verbose` "
-             "tells how it came about. The name may have _ instead of spaces.",
+             "tells how it came about. The rules that need the run's trace are judged only at "
+             "that line, and only the first step that breaks one counts. The name may have _ "
+             "instead of spaces.",
      .example = "cluster 3\nbug vote_twice\ncut n1 <-> n2\ntimeout n1\ntimeout n2\nsettle\n"
                 "expect violation \"Election Safety\"\nexpect n1 n2 leader term 1\n",
      .guesses = LANG_GUESSES(
