@@ -22,7 +22,7 @@ static size_t length_of_word(const char *text)
 
 words words_of(sim_arena *arena, const char *text)
 {
-    const size_t places = sim_min((strlen(text) + 1) / 2, WORDS_MAX) + LOOK_AHEAD;
+    const size_t places = (size_t)sim_min((strlen(text) + 1) / 2, WORDS_MAX) + LOOK_AHEAD;
     const char **all = (const char **)sim_arena_take(arena, places * sizeof *all);
     for (size_t i = 0; i < places; i++) {
         while (*text == ' ')

@@ -131,7 +131,7 @@ static void collect(const trace *t, uint64_t first, uint64_t last, sim_set nodes
         return;
     }
     *answers = (library_statuses){.first = first, .events_n = last - first + 1};
-    answers->texts = sim_alloc(answers->events_n * sizeof *answers->texts);
+    answers->texts = sim_alloc((size_t)answers->events_n * sizeof *answers->texts);
     question q = {.t = t, .nodes = nodes, .answers = answers};
     const char *trouble = "the engine fails in this step\n  = go to an earlier one\n";
     if (!fails_in_step_of(t, last))

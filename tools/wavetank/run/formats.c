@@ -172,9 +172,9 @@ static size_t plantuml_size_max(const char *text)
     const char *body = strstr(text, "\nparticipant ");
     if (!body)
         return 0;
-    return sim_max(COLUMN * times_in(body, "\nparticipant "),
-                   FRAME + (STATEMENT * times_in(body, "\n")) +
-                       (FURTHER_LINE * times_in(body, "\\n")));
+    return (size_t)sim_max(COLUMN * times_in(body, "\nparticipant "),
+                           FRAME + (STATEMENT * times_in(body, "\n")) +
+                               (FURTHER_LINE * times_in(body, "\\n")));
 }
 
 void formats_prevent_cut(const outputs_export *is, sim_text *drawn)
