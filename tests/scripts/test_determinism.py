@@ -7,12 +7,9 @@ import subprocess
 import pytest
 from harness import ROOT
 
-COMPILERS = ("gcc", "clang", "i686-linux-gnu-gcc", "aarch64-linux-gnu-gcc", "s390x-linux-gnu-gcc")
+COMPILERS = ("gcc", "clang")
 WORKING = """#!/bin/sh
-while [ "$1" != -o ]; do
-    case "$1" in -m32) exit 1 ;; esac
-    shift
-done
+while [ "$1" != -o ]; do shift; done
 printf '#!/bin/sh\\nexit 0\\n' >"$2"; chmod +x "$2"
 """
 PLAYED = {

@@ -1,7 +1,6 @@
 # The compiler's warnings and levels of optimization, for the whole tree.
 cc = meson.get_compiler('c')
-# Debian's cross compilers are older, and only the checks of other machines use them.
-if cc.get_id() == 'gcc' and cc.version().version_compare('<16') and not meson.is_cross_build()
+if cc.get_id() == 'gcc' and cc.version().version_compare('<16')
   error('Wavetank needs GCC 16, and this is @0@; see docs/tutorial/install.md'.format(cc.version()))
 endif
 add_project_arguments('-D_GNU_SOURCE', language: 'c')
