@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Writes the measured figures of the manual and the README.
 
-    .ci/long real-bugs        a long check measures, and its figures are stored with its result
-    bench/manual_figures.py   takes them into manual_figures.json, and writes the pages from that
+    bench/run real-bugs
+    bench/manual_figures.py build-results/benchmarks/real-bugs.figures
 
-The second command also lists the figures that were not measured on the current code.  It is a
-separate step because a release is checked on a clean tree, which no check may change.  It takes
-only results that count for .ci/long, so none from a shorter run or from an edited tree.  It does
-take those of a failed check, because a score below its target is still the score.
+A benchmark or a soak writes its figures to a file.  This command takes them into
+manual_figures.json, and writes the pages from that.  Give it only whole runs on a committed tree,
+also if they have missed their target.  It then lists the figures that were not measured on the
+current code.
 
 A figure has a name such as `search-speed.native`, which a benchmark passes to `record` of
 figure_record.py.  In a page, the line `<!-- figures: search-speed -->` stands before a table, and
@@ -22,16 +22,15 @@ A soak counts its new causes.  Each is shown as a false finding, until a scenari
 import argparse
 import json
 import re
+import subprocess
 import sys
 from collections.abc import Iterable, Iterator
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.append(str(ROOT))
-from bench.failing_seeds import recorded_causes  # noqa: E402
-from tools.testing.long_results import Result, difference, git, stored  # noqa: E402
+from bench.figure_record import recorded_causes  # noqa: E402
 
 DATA = "bench/manual_figures.json"
 PAGES = ("README.md", "docs/performance.md", "bench/README.md")
@@ -40,8 +39,21 @@ NUMBER = re.compile(r"\b\d(?:[\d,.]*\d)?(?: of \d+)?\b")
 # What decides whether a mutant is found.
 SEARCH = ("scenarios/search", "tools/wavetank/fuzz", "sim/checker", "sim/engines/etcd/*.go",
           "sim/engines/hashicorp/*.go")  # fmt: skip
+# A figure outlasts changes to these.
+MANUAL = ("README.md", "docs/*.md", "bench/README.md", DATA)
 Figure = dict[str, Any]
 Figures = dict[str, Figure]
+
+
+def git(*words: str) -> str:
+    """The output, which is empty if git does not know a commit."""
+    command = ["git", "-C", str(ROOT), *words]
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+
+def has_changed(commit: str, later: str, *paths: str) -> bool:
+    command = ["git", "-C", str(ROOT), "diff", "--quiet", commit, later, "--", *paths]
+    return subprocess.call(command, stderr=subprocess.DEVNULL) != 0
 
 
 def read_figures() -> Figures:
@@ -53,7 +65,7 @@ def has_been_seen(sample: str, figure: Figure, commit: str) -> bool:
     """Whether the search has changed since the sample was run, and so may be adapted to it."""
     if not sample or sample != figure.get("sample"):
         return False
-    return git("diff", "--quiet", figure["commit"], commit, "--", *SEARCH) is None
+    return has_changed(figure["commit"], commit, *SEARCH)
 
 
 def is_higher(score: str, other: str) -> bool:
@@ -63,49 +75,39 @@ def is_higher(score: str, other: str) -> bool:
 
 def release_of(commit: str) -> str:
     """The version that the program had at this commit."""
-    found = re.search(r"\bversion: '(.+?)'", git("show", f"{commit}:meson.build") or "")
+    found = re.search(r"\bversion: '(.+?)'", git("show", f"{commit}:meson.build"))
     return found[1] if found else "unknown"
 
 
-def library_bugs(name: str, soak: Result) -> list[str]:
-    """For each new cause of this figure, the scenario that has stored it since the soak."""
-    engine = name.removeprefix("false-findings.")
-    stored_as = {}
-    for seeds in soak.seeds:
-        if engine not in (seeds["search"], "races"):  # that figure has all searches of its soak
-            continue
-        files = f"sim/engines/{seeds['search']}/found/*.scenario"
-        changed = git("diff", "--name-only", "--diff-filter=d", soak.commit, "--", files) or ""
-        for path in changed.splitlines():
-            text = (ROOT / path).read_text("utf-8")
-            for cause in recorded_causes(seeds["scenario"]) & recorded_causes(text):
-                stored_as[cause] = path
-    return sorted(stored_as.values())
+def library_bugs(soak: Figure) -> list[str]:
+    """For each new cause of a soak's figure, the scenario that has stored it since the soak."""
+    engine = soak["name"].removeprefix("false-findings.").replace("races", "hashicorp")
+    files = f"sim/engines/{engine}/found/*.scenario"
+    changed = git("diff", "--name-only", "--diff-filter=d", soak["commit"], "--", files)
+    stored_as = {
+        cause: path for path in changed.splitlines() for cause in recorded_causes(ROOT / path)
+    }
+    return sorted({stored_as[cause] for cause in soak["causes"] if cause in stored_as})
 
 
-def take_results(figures: Figures, results: Iterable[Result]) -> Iterator[str]:
-    """Replaces each value for which there is a newer one, and yields what it has done."""
-    for result in (result for result in results if not result.objection):
-        date = f"{datetime.fromtimestamp(result.started, UTC):%Y-%m-%d %H:%M:%S.%f} UTC"
-        for new in result.figures:
-            name, value, sample = new["name"], new["value"], new["sample"]
-            old, left_out = figures.get(name), f"{name}: {value} is left out, because"
-            if not old or old["command"] != f".ci/long {result.name}":
-                yield f"{left_out} {DATA} has no such entry for {result.name}"
-            elif date == old["date"] and result.seeds:
-                old.update(library_bugs=library_bugs(name, result))
-            elif date <= (old["date"] or ""):
-                continue
-            elif has_been_seen(sample, old, result.commit) and is_higher(value, old["value"]):
-                yield f"{left_out} the search has changed since {sample} was run"
-            else:
-                yield f"{name}: {value} (was {old['value']})"
-                old.pop("copied_by_hand", None)
-                old.pop("library_bugs", None)
-                old.update({"library_bugs": library_bugs(name, result)} if result.seeds else {})
-                old.update(value=value, date=date, commit=result.commit[:12])
-                old.update(release=release_of(result.commit))
-                old.update({"sample": sample} if sample else {})
+def take_results(figures: Figures, measured: Iterable[Figure]) -> Iterator[str]:
+    """Replaces each value that is not newer, and yields what it has done."""
+    for new in measured:
+        name, value, sample, commit = new["name"], new["value"], new["sample"], new["commit"]
+        old, left_out = figures.get(name), f"{name}: {value} is left out, because"
+        if not old:
+            yield f"{left_out} {DATA} has no such entry"
+        elif new["date"] < (old["date"] or ""):
+            yield f"{left_out} {DATA} has a newer one"
+        elif has_been_seen(sample, old, commit) and is_higher(value, old["value"]):
+            yield f"{left_out} the search has changed since {sample} was run"
+        else:
+            yield f"{name}: {value} (was {old['value']})"
+            old.pop("copied_by_hand", None)
+            old.pop("library_bugs", None)
+            old.update({"library_bugs": library_bugs(new)} if new["causes"] else {})
+            old.update(value=value, date=new["date"], commit=commit, release=release_of(commit))
+            old.update({"sample": sample} if sample else {})
 
 
 def cells_of(name: str, figure: Figure) -> str:
@@ -165,7 +167,7 @@ def not_current(figures: Figures) -> Iterator[str]:
             state = "not measured yet"
         elif figure.get("copied_by_hand"):
             state = "copied by hand"
-        elif not difference(figure["commit"], "HEAD")[0]:
+        elif has_changed(figure["commit"], "HEAD", *(f":!{path}" for path in MANUAL)):
             state = f"from {figure['commit']}"
         else:
             continue
@@ -174,16 +176,16 @@ def not_current(figures: Figures) -> Iterator[str]:
 
 def main() -> None:
     formatter = argparse.RawDescriptionHelpFormatter
-    argparse.ArgumentParser(description=__doc__, formatter_class=formatter).parse_args()
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=formatter)
+    parser.add_argument("files", nargs="*", type=Path, metavar="FILE")
+    lines = [line for file in parser.parse_args().files for line in file.read_bytes().splitlines()]
     figures = read_figures()
-    for line in take_results(figures, stored()):
+    for line in take_results(figures, map(json.loads, lines)):
         print(line)
     texts = {page: with_figures((ROOT / page).read_text("utf-8"), figures) for page in PAGES}
     texts[DATA] = json.dumps(figures, indent=2, ensure_ascii=False) + "\n"
     for name, text in texts.items():
-        # A running check would take even an unchanged text for an edit of the tree.
-        if text != (ROOT / name).read_text("utf-8"):
-            (ROOT / name).write_text(text, "utf-8")
+        (ROOT / name).write_text(text, "utf-8")
     old = list(not_current(figures))
     print(*old, f"{len(figures) - len(old)} of {len(figures)} figures are current", sep="\n")
 

@@ -34,7 +34,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import failing_seeds
 from figure_record import record
 from sampled_memory import sampled_memory
 
@@ -153,20 +152,11 @@ def target(met: bool, text: str) -> bool:
     return met
 
 
-def no_new_cause(name: str, new: list[Json], runs: int, text: str) -> bool:
-    """Prints the verdict on a search for false findings. In a soak, .ci/long takes the seeds."""
+def no_new_cause(name: str, new: list[Json], text: str) -> bool:
+    """Prints the verdict on a search for false findings."""
     for finding in new:
-        print(f"{name}, seed {finding['first_seed']}: {finding['message']}")
-    last = FIRST_SEED + runs - 1
-    failing = [failing_seeds.seeds_of(name, finding, last) for finding in new]
-    return target(not new, text) or failing_seeds.hand_over(failing)
-
-
-def is_repeated(name: str, folder: str, *engine: str, stored: Path | None = None) -> bool:
-    """Whether .ci/long wants only the failing seeds again. If so, this has run them."""
-    if failing_seeds.IS_REPEAT:
-        failing_seeds.repeat_fuzz(name, PROGRAM, lambda: list(engine), folder, stored)
-    return failing_seeds.IS_REPEAT
+        print(f"{name}, seed {finding['first_seed']}: {finding['message']}\n  {finding['file']}")
+    return target(not new, text)
 
 
 def exit_code(*arguments: str) -> int:
@@ -280,8 +270,6 @@ def has_no_remark(search: Search) -> bool:
 def clean(folder: str, runs: str = "10000000") -> list[bool]:
     """A rare long run needs a few MiB more than the others, and returns them.  So a leak shows in
     the median memory of the search's last tenth, compared with that of its first."""
-    if is_repeated("native", folder):
-        return []
     log = Path(folder, "peak")
     # By default, glibc keeps more of the freed memory once it has seen a large block.
     limits = "MALLOC_TRIM_THRESHOLD_=1048576", "MALLOC_MMAP_THRESHOLD_=1048576"
@@ -291,7 +279,7 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     print(f"{search.cpu_seconds:.0f} s of CPU time, {search.summary['cut_short']} runs cut short")
     record("false-findings.native", f"{len(search.findings)} in {search.summary['runs']:,} runs")
     text = f"{len(search.findings)} findings in {runs} runs"
-    met = [no_new_cause("native", search.findings, int(runs), text), has_no_remark(search)]
+    met = [no_new_cause("native", search.findings, text), has_no_remark(search)]
     # Shrinking takes memory of its own, and a short search has too few samples.
     if not search.findings and search.summary["seconds"] >= 10:
         tenth, peak = len(samples) // 10, int(log.read_bytes())
@@ -309,14 +297,13 @@ def documented(folder: str, *libraries: str) -> list[bool]:
         engine = KNOWN[library][0] if library in KNOWN else f"{{}}/{library}.so"
         options = ["--engine", engine.format(ENGINES)]
         stored = ROOT / "sim/engines" / library / "found"
-        if is_repeated(library, os.path.join(folder, library), *options, stored=stored):
-            continue
         options += ["--known", str(stored), "--seeds", seeds(runs)]
         search = fuzz(os.path.join(folder, library), *options)
         new = [finding for finding in search.findings if not finding["known"]]
-        record(f"false-findings.{library}", f"{len(new)} in {search.summary['runs']:,} runs")
+        value = f"{len(new)} in {search.summary['runs']:,} runs"
+        record(f"false-findings.{library}", value, findings=[finding["file"] for finding in new])
         text = f"{len(new)} new causes in {runs} runs of {library}"
-        met.append(no_new_cause(library, new, runs, text))
+        met.append(no_new_cause(library, new, text))
     return met
 
 
@@ -325,7 +312,7 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
     in_c = str(Path(PROGRAM).parent / "tests/engines/own_files/own_files.so")
     on_sqlite = shlex.join([sys.executable, f"{ROOT}/tests/engines/own_files/sqlite_engine.py"])
     met = []
-    for bug in () if failing_seeds.IS_REPEAT else STORE_BUGS:
+    for bug in STORE_BUGS:
         for first in range(1, 2000, 100):
             options = "--engine", in_c, "--seeds", f"{first}..{first + 99}"
             found = fuzz(f"{folder}/{bug}", *options, wrapper=("env", f"STORE_BUG={bug}")).findings
@@ -334,32 +321,17 @@ def files(folder: str, runs: str = "1000") -> list[bool]:
         seed, commands = min(((it["first_seed"], it["commands"]) for it in found), default=(0, 0))
         met.append(target(0 < commands <= 12, f"{bug}: seed {seed}, {commands} commands"))
     for name, engine in ("C", in_c), ("Python", on_sqlite):
-        if is_repeated(name, f"{folder}/{name}", "--engine", engine):
-            continue
         search = fuzz(f"{folder}/{name}", "--engine", engine, "--seeds", seeds(int(runs)))
         text = f"{len(search.findings)} causes in {runs} runs of a library in {name}"
-        met += [no_new_cause(name, search.findings, int(runs), text), has_no_remark(search)]
+        met += [no_new_cause(name, search.findings, text), has_no_remark(search)]
     return met
 
 
 def breaches(_folder: str, runs: str, *engine: str) -> list[bool]:
     """bench/false_breaches must be built beside the program.  $STYLE is for the styled engine."""
-    name = " ".join(filter(None, ["rules", *engine, os.environ.get("STYLE")]))
-
-    def judge(first: int, last: int) -> subprocess.CompletedProcess[str]:
-        command = [str(Path(PROGRAM).parent / "bench/false_breaches"), str(first), str(last)]
-        done = subprocess.run([*command, *engine], stdout=subprocess.PIPE, text=True, check=False)
-        print(done.stdout, end="", flush=True)
-        return done
-
-    if failing_seeds.IS_REPEAT:
-        failing_seeds.repeat(name, lambda seeds: judge(seeds.first, seeds.last).returncode == 0)
-        return []
-    done = judge(FIRST_SEED, FIRST_SEED + int(runs) - 1)
-    accused = sorted(set(map(int, re.findall(r"^seed (\d+),", done.stdout, re.MULTILINE))))
-    failing = [failing_seeds.Seeds(name, seed, seed) for seed in accused]
-    is_taken = bool(failing) and failing_seeds.hand_over(failing)
-    return [done.returncode == 0 or (done.returncode == 1 and is_taken)]
+    program = Path(PROGRAM).parent / "bench/false_breaches"
+    last = FIRST_SEED + int(runs) - 1
+    return [subprocess.call([program, str(FIRST_SEED), str(last), *engine]) == 0]
 
 
 def speed(folder: str) -> list[bool]:

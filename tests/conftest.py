@@ -14,9 +14,9 @@ import pytest
 from build_folder import PROGRAM, ROOT, has_planted_bugs
 from harness import Case
 
-# Set by a long check that has provided all that its tests need.
+# Set by a check that has provided all that its tests need.
 NO_SKIPS = bool(os.environ.pop("WAVETANK_NO_SKIPS", ""))
-os.environ.pop("WAVETANK_LONG_FIGURES", "")  # a test's short run of a benchmark gives no figure
+os.environ.pop("WAVETANK_FIGURES", "")  # a test's short run of a benchmark gives no figure
 QUICK_COMMANDS = {
     "java": "exec {} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
     "javac": "exec {} -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC",
@@ -41,6 +41,13 @@ for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):
         signal.signal(number, lambda *_: None)
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config):
+    """Meson names a file in its build folder, which a check of a release shares with others."""
+    if path := os.environ.pop("WAVETANK_JUNIT", ""):
+        config.option.xmlpath = path
+
+
 def pytest_report_header():
     return f"program: {PROGRAM}"
 
@@ -55,7 +62,7 @@ def pytest_sessionstart(session):
 
 def pytest_collection_modifyitems(items):
     """A file runs in one process, so the longest starts first.  Otherwise it would end alone."""
-    if path := os.environ.pop("WAVETANK_PASSED_CASES", ""):  # .ci/long every-case sets it
+    if path := os.environ.pop("WAVETANK_PASSED_CASES", ""):  # .ci/release every-case sets it
         passed = set(Path(path).read_text("utf-8").splitlines())
         items[:] = [item for item in items if item.nodeid not in passed]
     items.sort(key=lambda item: not item.nodeid.startswith("tests/compat/test_released.py"))

@@ -11,7 +11,7 @@ sample.  After a change to the search, therefore:
 1. Raise the library's seed.  The new sample leaves out the labelled mutants of earlier seeds.
 2. Print it with --list, read each mutant in the library's source, and add its label.  Do this
    before any run, because a mutant that is known to be missed is easily called harmless.
-3. Run the long check, and then bench/manual_figures.py.
+3. Run the benchmark with bench/run, which says how to publish its figure.
 
 A second call continues the first.  The program is $WAVETANK, by default build-release/wavetank.
 Needs Linux and Go.

@@ -37,8 +37,7 @@ from detection import (
 from edited_library import ENGINES, ROOT, BenchmarkError
 from race_engines import CORRECT, Builder
 
-from bench import failing_seeds
-from bench.figure_record import record
+from bench.figure_record import record, recorded_causes
 
 TRUE_CAUSES = ENGINES / "hashicorp/found"
 ISSUE_695 = TRUE_CAUSES / "deposed_leader_appends.scenario"
@@ -54,9 +53,7 @@ def report(met: bool, text: str) -> bool:
 
 
 def cause_of(scenario: Path) -> str:
-    record_line = r"(?m)^# Cause for --known(?: while this passes)?: (.*)"
-    match = re.search(record_line, scenario.read_text("utf-8"))
-    return match[1] if match else ""
+    return next(iter(recorded_causes(scenario)), "")
 
 
 def count_commands(scenario: Path) -> int:
@@ -73,7 +70,7 @@ class Benchmark:
         self.options = options
         self.builder = Builder(options.program, ROOT / "tests/engines/lab_with_locks", options.work)
         self.results = Results(options.work / "results.json")
-        self.false_causes: list[int] = []
+        self.false_causes: list[list[str]] = []  # the files of each engine
 
     def stored(self, key: str, measure: Callable[[], Result]) -> Result:
         """A result of another build is measured anew."""
@@ -124,22 +121,12 @@ class Benchmark:
     def false(self, name: str) -> bool:
         found = f"{self.options.work}/false/{name}"
         known = TRUE_CAUSES if name == "hashicorp" else None
-        taken: set[str] = set()  # the findings whose seeds .ci/long has
-
-        def engine() -> list[str]:
-            return [f"--engine={self.builder.engine(name)}"]
 
         def measure(first: int, last: int) -> Result:
             options = [f"--found={found}/{first}", *([f"--known={known}"] if known else [])]
             new = self.fuzz(self.builder.engine(name), first, last, *options)
-            files = [finding["file"] for finding in new]
-            if failing_seeds.hand_over([failing_seeds.seeds_of(name, it, last) for it in new]):
-                taken.update(files)
-            return Result("fuzz", 0, self.builder.build, "\n".join(files))
+            return Result("fuzz", 0, self.builder.build, "\n".join(it["file"] for it in new))
 
-        if failing_seeds.IS_REPEAT:
-            failing_seeds.repeat_fuzz(name, str(self.options.program), engine, found, known)
-            return True
         causes: dict[str, str] = {}
         end = self.options.first_seed + self.options.runs
         for first in range(self.options.first_seed, end, RUNS_AT_A_TIME):
@@ -148,9 +135,8 @@ class Benchmark:
             for path in self.stored(f"false {name} {first}..{last}", part).finding.splitlines():
                 causes.setdefault(Path(path).name, path)
         text = f"{self.options.runs} runs of {name} have {len(causes)} causes that are not known"
-        self.false_causes.append(len(causes))
-        report(not causes, "\n        ".join([text, *causes.values()]))
-        return taken.issuperset(causes.values())
+        self.false_causes.append(list(causes.values()))
+        return report(not causes, "\n        ".join([text, *causes.values()]))
 
 
 def main() -> bool:
@@ -172,7 +158,8 @@ def main() -> bool:
     met = [kinds[kind](name) for kind, _, name in (r.partition(":") for r in chosen)]
     if len(benchmark.false_causes) == len(CORRECT):
         runs = options.runs * len(CORRECT)
-        record("false-findings.races", f"{sum(benchmark.false_causes)} in {runs:,} runs")
+        files = [file for files in benchmark.false_causes for file in files]
+        record("false-findings.races", f"{len(files)} in {runs:,} runs", findings=files)
     return all(met)
 
 

@@ -1,4 +1,4 @@
-"""hashicorp/raft as an engine. tests/long/every-case builds it and runs these tests."""
+"""hashicorp/raft as an engine. tests/release/every-case builds it and runs these tests."""
 import re
 import subprocess
 from pathlib import Path

@@ -1,6 +1,6 @@
 """The template for libraries with goroutines, and Go folders inside a module.
 
-long_goroutines.py has other styles of libraries and other releases of Go."""
+test_goroutine_styles.py has other styles of libraries and other releases of Go."""
 
 import re
 import shutil
@@ -85,7 +85,7 @@ def test_a_place_that_go_refuses_or_skips_is_named(t):
 
 @pytest.mark.slow
 def test_the_builder_keeps_the_program_and_its_race(t):
-    """long_goroutine_builder.py has each of these edits alone, and others of their kinds."""
+    """test_goroutine_builder.py has each of these edits alone, and others of their kinds."""
     library = "mine/raft/raft.go"
     racy(t, (library, '\t"time"\n', '\t"time"\n\t"wavetank"\n'), (library, "\tleads :=", """
         var gate sync.Mutex

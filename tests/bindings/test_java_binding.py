@@ -1,4 +1,4 @@
-"""The Java binding with the simulator, without Maven. tests/long/own-repository runs Maven."""
+"""The Java binding with the simulator, without Maven. tests/release/own-repository runs Maven."""
 
 import re
 import shutil

@@ -58,7 +58,7 @@ IMPOSSIBLE = {
     ("terminates", "check_engine"): "the signal ends the command, which has no process to spare",
 }
 
-# CI has a minute for the table, so only the gates try these rows.
+# CI has a minute for the table, so only a release tries these rows.
 LONG = {"overflows", "terminates", "commit_falls", "cannot_restart", "deaf", "exits"}
 LONG |= {"commits_alone", "forgets_log", "doubles_writes", "false_failure", "refuses_writes"}
 

@@ -1,4 +1,6 @@
-"""`replay --debug` and `:debug` with gdb and pdb. long_source_debugger.py has Go, Rust and Java."""
+"""`replay --debug` and `:debug` with gdb and pdb.
+
+test_other_source_debuggers.py has Go, Rust and Java."""
 
 import json
 import os

@@ -1,6 +1,6 @@
 """Applies every recipe of docs/reference/extending.md to this tree, and generates the traits.
 
-Only tests/long/extending calls it, in a copy of the tree."""
+Only tests/release/extending calls it, in a copy of the tree."""
 
 import subprocess
 import sys

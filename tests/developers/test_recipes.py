@@ -1,4 +1,4 @@
-"""The recipes of docs/reference/extending.md fit the tree. `.ci/long extending` builds them."""
+"""The recipes of docs/reference/extending.md fit the tree. `.ci/release extending` builds them."""
 
 import re
 import shutil

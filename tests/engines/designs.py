@@ -3,7 +3,7 @@
     write("append_cache", wavetank, folder)     returns the arguments that name its engine
 
 No finding on a correct design is true. A design's `waivers` are the rules that it breaks on
-purpose. `.ci/long legal-styles` searches the designs, and `.ci/long search-targets` the bugs.
+purpose. `bench/run legal-styles` searches the designs, and `bench/run search-targets` the bugs.
 The arguments for each design are model-labelled.
 """
 

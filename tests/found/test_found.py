@@ -1,4 +1,4 @@
-"""Whatever is a test in the tree is run: by this build, by pytest or by a long check."""
+"""Whatever is a test in the tree is run: by this build or by pytest."""
 
 import re
 import subprocess
@@ -26,9 +26,8 @@ def not_built(root, sources):
 
 
 def not_collected(root, patterns):
-    long_checks = "".join(texts(root, "tests/long/*").values())
     return [path for path, text in texts(root, "tests/*/*.py").items()
-            if CASE.search(text) and path not in long_checks
+            if CASE.search(text)
             and not any(fnmatch(path if "/" in p else Path(path).name, p) for p in patterns)]
 
 
@@ -49,7 +48,7 @@ def test_every_unit_test_is_built():
         f"they are newer than the build folder.  Run: meson setup --reconfigure {BUILD}")
 
 
-def test_every_file_with_cases_is_collected_or_run_by_a_long_check(pytestconfig):
+def test_every_file_with_cases_is_collected(pytestconfig):
     check_none(not_collected(ROOT, pytestconfig.getini("python_files")))
 
 
@@ -59,12 +58,11 @@ def test_no_case_hides_another():
 
 def test_tests_that_nothing_starts_are_named(t):
     case = "def test_lazy(t): pass\n"
-    t.write("tests/long/slow", "run_pytest tests/cli/long_used.py\n")
-    for name in ("long_used", "long_unused", "test_good"):
+    for name in ("unused", "test_good"):
         t.write(f"tests/cli/{name}.py", case)
     t.write("tests/cli/test_twice.py", case + case)
     for name in ("a/b/c/test/deep.c", "a/test/built.c"):
         t.write(name, "int main(void) {}\n")
-    assert not_collected(t.folder, ["test_*.py"]) == ["tests/cli/long_unused.py"]
+    assert not_collected(t.folder, ["test_*.py"]) == ["tests/cli/unused.py"]
     assert list(hidden_cases(t.folder)) == ["tests/cli/test_twice.py: test_lazy"]
     assert not_built(t.folder, {Path(t.path("a/test/built.c"))}) == ["a/b/c/test/deep.c"]

@@ -82,7 +82,7 @@ def test_every_measured_figure_is_generated(t):
     check_none(re.findall(r"^\|.*|.*\d%.*", rest, re.MULTILINE))
 
 
-def test_each_figure_stands_beside_the_long_check_that_measures_it(t):
+def test_each_figure_stands_beside_the_command_that_measures_it(t):
     figures, shown = read_figures(), set()
     for page in manual_figures.PAGES:
         for section in re.split(r"(?m)^#+ ", Path(ROOT, page).read_text("utf-8")):
@@ -92,8 +92,9 @@ def test_each_figure_stands_beside_the_long_check_that_measures_it(t):
                 shown.add(name)
     assert shown == figures.keys()
     for name, figure in figures.items():
-        script = Path(ROOT, figure["command"].replace(".ci/long ", "tests/long/"))
-        assert os.access(script, os.X_OK), name
+        command, script = figure["command"].split()
+        folder = {"bench/run": "bench/benchmarks", ".ci/release": "tests/soaks"}[command]
+        assert os.access(Path(ROOT, folder, script), os.X_OK), name
         assert not figure["value"] or re.fullmatch(r"\d+\.\d+\.\d+", figure["release"]), name
         is_measured = bool(figure["value"] and not figure.get("copied_by_hand"))
         assert is_measured == bool(figure["commit"]) == bool(figure["date"]), name

@@ -18,7 +18,8 @@ IMPORT = re.compile(
 def sources():
     for folder in ("tests", "bench", "tools"):
         yield from (x for x in Path(ROOT, folder).rglob("*.py") if "frozen" not in x.parts)
-    yield from Path(ROOT, "tests/long").iterdir()
+    for folder in ("tests/release", "tests/soaks", "bench/benchmarks"):
+        yield from Path(ROOT, folder).iterdir()
 
 
 def test_no_file_imports_from_a_test():

@@ -1,4 +1,4 @@
-"""A student's lab as an engine. tests/long/lab has the variants that need further builds."""
+"""A student's lab as an engine. test_lab_variants.py has the variants that need further builds."""
 from pathlib import Path
 
 import pytest

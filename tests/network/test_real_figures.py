@@ -137,7 +137,7 @@ def test_the_stored_times_give_the_published_score(monkeypatch):
     assert recorded == {
         name: tuple(x["value"].split(" | "))
         for name, x in figures.items()
-        if x["command"] == ".ci/long real-servers"
+        if x["command"] == "bench/run real-servers"
     }
     assert not compare.score([replace(pair, predicted=2 * pair.predicted) for pair in found])
 

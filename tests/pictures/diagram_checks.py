@@ -1,4 +1,4 @@
-"""Checks on whole folders of pictures, for test_diagram_limits.py and the long check."""
+"""Checks on whole folders of pictures, for test_diagram_limits.py and test_diagram_pages.py."""
 
 import json
 import math

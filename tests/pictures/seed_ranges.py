@@ -1,10 +1,9 @@
-"""The further seeds that `.ci/long diagrams` gives to the tests of random runs."""
+"""The further seeds that a release gives to the tests of random runs."""
 
-import os
+import pytest
 
 
-def for_the_long_check(seeds):
-    """The seeds in ranges of 20, each of which becomes a case.  Elsewhere there are none."""
-    if not os.environ.get("DIAGRAMS_WHOLE"):
-        return []
-    return [seeds[first : first + 20] for first in range(0, len(seeds), 20)]
+def for_a_release(seeds):
+    """The seeds in ranges of 20, each of which becomes a case."""
+    ranges = [seeds[first : first + 20] for first in range(0, len(seeds), 20)]
+    return [pytest.param(part, marks=[pytest.mark.long]) for part in ranges]

@@ -16,7 +16,6 @@ from hosted_library import built_engine
 from svg_checks import look_at, pictures, words_of
 
 CATALOGUE = os.path.join(ROOT, "scenarios")
-WHOLE = bool(os.environ.get("DIAGRAMS_WHOLE"))  # set by the long check
 SIZES = {
     "svg": [],
     "narrow": ["--width", "400"],
@@ -55,7 +54,7 @@ def test_a_long_expectation_or_one_of_many_is_not_cut_off(t):
 @pytest.mark.long
 def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosses(t):
     t.wavetank("run", "-q", CATALOGUE)
-    check_expectations(t, 1500, SIZES if WHOLE else ["svg", "slide"])
+    check_expectations(t, 1500, SIZES)
     for size in "svg", "slide":
         count, wrong = crosses_on_arrows(t.path(size))
         print(f"# {size}: {len(wrong)} of {count} crosses touch another arrow")
@@ -67,9 +66,8 @@ def test_the_catalogue_takes_few_slides_with_whole_expectations_and_clear_crosse
     check(pages[t.path("out/svg/partitions/two_against_two_4")] <= 6, "two_against_two")
     for path in pictures(t.path("out/svg")):
         check('viewBox="0 0 528 297"' in Path(path).read_text("utf-8"), f"{path} has smaller text")
-    for size in SIZES if WHOLE else []:
-        if size not in ("plantuml", "mermaid"):
-            look_at(list(pictures(t.path(size))), compact=size in ("slide", "paper"))
+    for size in "svg", "narrow", "slide", "paper":
+        look_at(list(pictures(t.path(size))), compact=size in ("slide", "paper"))
 
 
 def test_the_election_of_the_readme_is_not_split_in_a_reply(t):

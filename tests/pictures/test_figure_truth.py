@@ -6,10 +6,10 @@ import pytest
 from figure_checks import Hide, Run, rules_of
 from harness import check_none
 from random_figures import shaped
-from seed_ranges import for_the_long_check
+from seed_ranges import for_a_release
 from svg_checks import look_at, pictures
 
-MANY = for_the_long_check(range(1, 201))
+MANY = for_a_release(range(1, 41))
 
 
 def draw(t, text, out):

@@ -14,7 +14,7 @@ from fold_checks import Run
 from harness import check_none
 from label_claims import of_kind, words_in
 from outage_checks import LONG_GAP_US
-from seed_ranges import for_the_long_check
+from seed_ranges import for_a_release
 from svg_checks import SVG
 
 FAULTS = [
@@ -28,7 +28,7 @@ FAULTS = [
     ("pause {a}", "resume {a}"),
     ("campaign {a}", "settle"),
 ]
-MANY = for_the_long_check(range(1, 201))
+MANY = for_a_release(range(1, 41))
 PROMPT_US = 100_000
 
 

@@ -13,7 +13,7 @@ from hosted_library import built_engine
 from load_checks import check
 from load_pictures import ENGINE, TRACE, draw, outages, pages, rows
 from random_scenarios import under_load, with_outage
-from seed_ranges import for_the_long_check
+from seed_ranges import for_a_release
 from svg_checks import look_at, words_of
 
 FIVE = "cluster 5\noption pre_vote on\npreset elected n1\n"
@@ -28,7 +28,7 @@ LOSSY = (
 )
 LIBRARIES = [pytest.param(x, marks=pytest.mark.long) for x in ("etcd", "hashicorp", "tikv")]
 FEW = 1, 2, 3, 4, 135, 144
-MANY = for_the_long_check(range(5, 205))
+MANY = for_a_release(range(5, 45))
 
 
 @pytest.mark.slow

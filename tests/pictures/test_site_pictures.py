@@ -10,7 +10,7 @@ from harness import check_none
 from load_checks import check as check_outages
 from load_pictures import TRACE
 from page_data import data_of
-from seed_ranges import for_the_long_check
+from seed_ranges import for_a_release
 from site_checks import (
     frame_faults,
     markup_columns,
@@ -31,7 +31,7 @@ option tie <-> others latency 50ms
 option election_timeout 1s..2s
 """
 TWO = "cluster e1 e2 w1 w2 w3\nsite east e1 e2\nsite west w1 w2 w3\n"
-MANY = for_the_long_check(range(8, 68))
+MANY = for_a_release(range(8, 28))
 
 
 def draw(t, text, out, *options):

@@ -123,7 +123,8 @@ def test_no_script_uses_syntax_of_bash_4(t):
         r"\b(mapfile|readarray|coproc|globstar|wait -n|(declare|local) -\w*[Ang])\b"
         r"|\$\{\w+(,|\^|@\w|\[-\d)|\|&|&>>|;&|\[ -v "
     )
-    folders = ("tools", "tools/install", "tools/testing", ".ci", "tests/long", "tests/systems")
+    folders = ("tools", "tools/install", "tools/testing", ".ci", "tests/systems",
+               "tests/release", "tests/soaks", "bench/benchmarks")
     paths = [p for f in folders for p in glob.glob(f"{ROOT}/{f}/*") if os.path.isfile(p)]
     scripts = [p for p in paths if p.endswith(".sh") or "env bash" in t.read(p)[:20]]
     check(len(scripts) > 20, scripts)
@@ -143,7 +144,8 @@ def test_an_error_of_meson_is_shown(t, name, failing):
 
 def test_no_script_discards_what_a_build_prints(t):
     """Meson and ninja print their errors on standard output."""
-    patterns = ["tools/*", "tools/**/*.sh", ".ci/*", "tests/long/*", "tests/systems/*.sh"]
+    patterns = ["tools/*", "tools/**/*.sh", ".ci/*", "tests/release/*", "tests/soaks/*",
+                "bench/benchmarks/*", "tests/systems/*.sh"]
     paths = [path for each in patterns for path in glob.glob(f"{ROOT}/{each}", recursive=True)]
     discards = re.compile(r"\b(meson (setup|configure|install|compile)|ninja -C) .* >/dev/null")
     assert [path for path in paths if os.path.isfile(path) and discards.search(t.read(path))] == []

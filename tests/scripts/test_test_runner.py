@@ -1,4 +1,4 @@
-"""tools/test, .ci/run and the long check every-case, in small example projects."""
+"""tools/test, .ci/run and the check every-case, in small example projects."""
 
 import os
 import re
@@ -39,9 +39,8 @@ def checkout(t, tests, languages=""):
     for path in (
         "tools/test",
         ".ci/run",
-        "tests/long/every-case",
-        "tests/long/coverage",
-        "tests/systems/long_check.sh",
+        "tests/release/every-case",
+        "tests/soaks/coverage",
     ):
         shutil.copy(Path(ROOT, path), t.path(t.write(path, "")))
     stubs = b"need() { :; }\nneed_python_packages() { :; }\nmissing_packages() { :; }\n"
@@ -316,12 +315,12 @@ def test_plant():
 
 def every_case(t, tests):
     gate_checkout(t, tests)
-    return run(t, "tests/long/every-case")
+    return run(t, "tests/release/every-case")
 
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_the_long_check_fails_for_any_case_that_never_runs(t):
+def test_every_case_fails_for_any_case_that_never_runs(t):
     every_case(t, tap("new test", "1..2", "ok 1 - one", "ok 2 - two # SKIP no Zig")).expect(
         1, out=["never ran: new test: two: no Zig", "1 never ran"]
     )
@@ -329,21 +328,21 @@ def test_the_long_check_fails_for_any_case_that_never_runs(t):
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_the_long_check_fails_for_a_failed_case(t):
+def test_every_case_fails_for_a_failed_case(t):
     r = every_case(t, tap("new test", "1..1", "not ok 1 - one")).expect(1, out=", 0 never ran")
     assert {"new test", "tests/cli/test_plant.py"} < {x.split("  ")[-1] for x in section(r, COSTS)}
 
 
 @pytest.mark.slow
-def test_the_long_check_fails_if_the_run_with_coverage_fails(t):
+def test_the_soak_fails_if_the_run_with_coverage_fails(t):
     gate_checkout(t, GOOD)
     stub(t, "tools/coverage", "echo below its figure; exit 1")
-    run(t, "tests/long/coverage").expect(1, out="below its figure")
+    run(t, "tests/soaks/coverage").expect(1, out="below its figure")
 
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_the_long_check_fails_for_a_collected_case_without_a_result(t):
+def test_every_case_fails_for_a_collected_case_without_a_result(t):
     t.write(
         "tests/cli/test_lost.py",
         'import os\nif "BUILD" not in os.environ:\n    def test_lost(): pass\n',
@@ -353,7 +352,7 @@ def test_the_long_check_fails_for_a_collected_case_without_a_result(t):
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_the_long_check_repeats_no_case_that_has_passed_on_this_commit(t):
+def test_every_case_repeats_no_case_that_has_passed_in_ci(t):
     gate_checkout(t, shell_test("unit", f"echo unit >>{t.path('ran')}", "exitcode"))
     case = 'def test_{0}(): print("{0}", file=open("ran", "a"))\n'.format
     t.write(
@@ -361,16 +360,13 @@ def test_the_long_check_repeats_no_case_that_has_passed_on_this_commit(t):
         f"import pytest\n{case('fast')}@pytest.mark.slow\n"
         f"{case('slow')}@pytest.mark.slow\n@pytest.mark.long\n{case('long')}",
     )
-    t.write(".gitignore", "*\n")
-    commit = "git init -q; git -c user.name=t -c user.email=t@t.invalid commit --allow-empty -m t"
-    subprocess.run(commit, shell=True, cwd=t.folder, check=True)
-    own = [name for name in t.environment() if name not in ("PATH", "HOME", "WAVETANK_CACHE")]
-    run(t, "tools/test", "--all", **dict.fromkeys(own)).expect(0)
+    run(t, "tools/test", "--all").expect(0)
     for expected in (["long"], ["fast", "long", "slow", "unit"]):
         t.write("ran", "")
-        run(t, "tests/long/every-case").expect(0, out=", 0 never ran")
+        run(t, "tests/release/every-case").expect(0, out=", 0 never ran")
         assert sorted(t.lines("ran")) == expected
-        subprocess.run(commit, shell=True, cwd=t.folder, check=True)
+        for log in Path(t.folder).glob("build-*/meson-logs/testlog*"):
+            log.unlink()
 
 
 CASES = """
@@ -381,6 +377,8 @@ def test_slow(): pass
 @pytest.mark.slow
 @pytest.mark.long
 def test_long(): assert False
+@pytest.mark.release
+def test_release(): assert False
 def test_lazy(): pytest.skip("no Go")
 """
 UNIT_TEST = """
@@ -527,7 +525,7 @@ def run_pytest(t, *args, **variables):
 
 @pytest.mark.slow
 @pytest.mark.long
-def test_a_long_check_can_forbid_skips_in_one_file(t):
+def test_a_check_can_forbid_skips_in_one_file(t):
     python_tests(t, CASES)
     run_pytest(t).expect(0, out=["no Go", "1 skipped"])
     run_pytest(t, WAVETANK_NO_SKIPS="1").expect(1, out=["it must run here", "no Go", "1 failed"])

@@ -1,4 +1,4 @@
-"""Wavetank passes no run that a judge refutes.  `.ci/long second-opinion` has a larger sample."""
+"""Wavetank passes no run that a judge refutes.  `.ci/release second-opinion` has more runs."""
 
 from pathlib import Path
 

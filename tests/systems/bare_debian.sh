@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # bare_debian.sh - a minimal Debian in $SYSTEM, with GCC 16, Python 3.15 and a user called tester.
-source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../tools/testing/shared_builds.sh"
 
 SYSTEM=$WORK/system
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # cross_build.sh - configures the tree for another C library.  Debian's binaries of the program's
 # libraries need glibc, so these are compiled from Debian's source packages.
-source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../tools/testing/shared_builds.sh"
 
 download_sources() { # FOLDER
     need dpkg-dev

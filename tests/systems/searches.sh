@@ -1,20 +1,17 @@
 # shellcheck shell=bash
-# searches.sh - the searches for false findings.  A gate makes a tenth of their runs, always from
-# seed 1.  A soak makes all of them, with other seeds on each commit.  Findings stay in $WORK.
-# After a soak's failure, they run only its failing seeds again (bench/failing_seeds.py).
-source "$(dirname "${BASH_SOURCE[0]}")/long_check.sh"
+# searches.sh - the searches for false findings.  A check makes a few of their runs, always from
+# seed 1.  A soak makes all of them, with other seeds on each commit.  Findings stay in $WORK: fix
+# each, or store it in sim/engines/*/found if it is a bug of that library.
+source "$(dirname "${BASH_SOURCE[0]}")/../../tools/testing/shared_builds.sh"
 
-as_gate() {
-    export FIRST_SEED=1 PERCENT_OF_RUNS=10
-    unset WAVETANK_LONG_FIGURES # the manual has the figures of the soak
-}
+as_check() { export FIRST_SEED=1 PERCENT_OF_RUNS=$1; }
 
 # Each commit has ten million seeds of its own.
 as_soak() {
     export FIRST_SEED=${FIRST_SEED:-$((0x$(git rev-parse HEAD | cut -c1-6) * 10000000 + 1))}
-    export PERCENT_OF_RUNS=100
-    [ -n "${WAVETANK_LONG_REPEAT-}" ] ||
-        say "The seeds begin at $FIRST_SEED. To repeat them on another commit, set FIRST_SEED"
+    export PERCENT_OF_RUNS=100 WAVETANK_FIGURES=$WORK/figures
+    say "The seeds begin at $FIRST_SEED. To repeat them on another commit, set FIRST_SEED"
+    echo "To publish the result: bench/manual_figures.py ${WAVETANK_FIGURES#"$ROOT"/}"
 }
 
 share_of() { echo $(($1 * PERCENT_OF_RUNS / 100)); }

@@ -1,7 +1,7 @@
 """Each patch of pairs/ makes a new build of a template, whose rolling upgrade gets its verdict.
 
-The verdicts are model-labelled, and were written down before any run.  long_upgrades.py has the
-pairs in Go."""
+The verdicts are model-labelled, and were written down before any run.  test_real_libraries.py has
+the pairs in Go."""
 
 
 import pytest

@@ -2,7 +2,7 @@
 
 It uses $WAVETANK, or else the newest build*/wavetank. An image that needs a missing program is
 left as it is, and the output says so. ./tools/page builds what the playground needs, and
-`.ci/long editors` fetches Neovim."""
+`.ci/release toolchains` fetches Neovim."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# builds.sh - prepares what the test cases run on, for tools/test and the long checks alike.
+# builds.sh - prepares what the test cases run on, for tools/test and .ci/release alike.
 # Source it after common.sh.
 
 # The cases are too short to repay the time that more optimization adds to the build.

@@ -1,55 +1,33 @@
-"""Lets a release run each test case once: in `.ci/run`, or else in the gate every-case.
+"""Lets a release run each test case once: in `.ci/run`, or else in the check every-case.
 
-    remaining_cases.py record STAGES_FILE      keeps the results of a whole `tools/test --all`
-    remaining_cases.py passed                  prints the cases that have passed on this commit
+    remaining_cases.py passed                  prints the cases that have passed in `.ci/run`
     remaining_cases.py tests FOLDER            prints the Meson tests that have other cases
     remaining_cases.py compare LIST FOLDER…    fails if a case has neither passed nor run there
 
 LIST is the output of `pytest --collect-only -q`. Check cannot list its cases, but each of them is
-either fast or slow, and `tools/test --all` runs both kinds.
+either fast or slow, and `tools/test --all` runs both kinds. Without its logs, all cases remain.
 """
 
 import json
 import sys
-import time
 from collections.abc import Sequence
-from dataclasses import asdict
 from pathlib import Path
 
-from long_results import FOLDER, Tree, variables_objection
 from meson_cases import Case, read_cases
-from summary import cases_of_stage, read_stages
-
-RECORD = FOLDER / "cases.json"
-
-
-def record(stages_file: Path) -> None:
-    """Results count under the same conditions as those of a long check."""
-    stages, tree = read_stages(stages_file), Tree.now()
-    start_ns = time.time_ns() - 10**9 * (sum(stage.seconds for stage in stages) - 1)
-    was_edited = any(written_ns > start_ns for _, written_ns in tree.written_ns)
-    is_whole = all(stage.folder for stage in stages if stage.code)
-    if is_whole and not (was_edited or tree.objection() or variables_objection("")):
-        cases = [asdict(case) for stage in stages for case in cases_of_stage(stage)]
-        FOLDER.mkdir(exist_ok=True)
-        RECORD.write_text(json.dumps({tree.commit: cases}), "utf-8")
 
 
 def recorded() -> list[Case]:
-    tree = Tree.now()
-    if tree.objection() or not RECORD.exists():
-        return []
-    return [Case(**case) for case in json.loads(RECORD.read_bytes()).get(tree.commit, [])]
+    return read_cases(Path("build-test")) + read_cases(Path("build-sanitize"))
 
 
 def remaining_tests(folder: Path) -> list[str]:
-    """The test "pytest" is always among them, because its cases are named after their files.
+    """Without the test "pytest", whose cases are named after their files.
     A unit test without slow cases is skipped as a whole in one of the two builds."""
     cases = recorded()
     done = {case.test for case in cases if case.verdict == "passed"}
     done -= {c.test for c in cases if c.verdict == "failed" or (c.name and c.verdict == "skipped")}
     tests = json.loads((folder / "meson-info/intro-tests.json").read_bytes())
-    return sorted({test["name"] for test in tests} - done)
+    return sorted({test["name"] for test in tests} - done - {"pytest"})
 
 
 def compare(listing: Path, folders: Sequence[str]) -> bool:
@@ -73,9 +51,7 @@ def compare(listing: Path, folders: Sequence[str]) -> bool:
 
 def main() -> int:
     step, *rest = sys.argv[1:] or [""]
-    if step == "record" and rest:
-        record(Path(rest[0]))
-    elif step == "passed":
+    if step == "passed":
         print(*(case.title for case in recorded() if case.verdict == "passed"), sep="\n")
     elif step == "tests" and rest:
         print(*remaining_tests(Path(rest[0])), sep="\n")
