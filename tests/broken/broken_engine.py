@@ -24,7 +24,7 @@ def build(folder: Path) -> None:
     base = [Path(ROOT, f"sim/base/{name}.c") for name in BASE]
     cc(folder, "-c", HERE / "plugin.c", *LIBRARY)
     cc(folder, "-shared", "-o", "plugin.so", "plugin.o", "library.o", "raft.o")
-    cc(folder, "-o", "program", HERE / "program.c", "library.o", "raft.o", *base, "-ldl")
+    cc(folder, "-o", "program", HERE / "program.c", "library.o", "raft.o", *base)
 
 
 def build_check_test(folder: Path) -> bool:
@@ -34,7 +34,7 @@ def build_check_test(folder: Path) -> bool:
     if check.returncode:
         return False
     objects = "plugin.o", "library.o", "raft.o", built("libwavetank.a")
-    cc(folder, "-o", "check_test", HERE / "check_test.c", *objects, *check.stdout.split(), "-ldl")
+    cc(folder, "-o", "check_test", HERE / "check_test.c", *objects, *check.stdout.split())
     return True
 
 

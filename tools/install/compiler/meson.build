@@ -3,11 +3,10 @@ cc = meson.get_compiler('c')
 if cc.get_id() == 'gcc' and cc.version().version_compare('<16')
   error('Wavetank needs GCC 16, and this is @0@; see docs/tutorial/install.md'.format(cc.version()))
 endif
-add_project_arguments('-D_GNU_SOURCE', language: 'c')
-add_project_arguments(cc.get_supported_arguments(
+# Meson's option c_std has the value c23 only from 1.4 on.
+add_project_arguments('-std=c23', '-D_GNU_SOURCE',
   '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wswitch-enum',
-  '-Wvla', '-Wwrite-strings', '-Wundef', '-Wformat=2', '-fno-common',
-  '-Wno-missing-braces'), language: 'c')
+  '-Wvla', '-Wwrite-strings', '-Wundef', '-Wformat=2', '-Wno-missing-braces', language: 'c')
 if cc.get_id() == 'clang' # unlike gcc, it also warns about rows such as {"name", .field = 1}
   add_project_arguments('-Wno-missing-field-initializers', language: 'c')
 endif
@@ -15,7 +14,6 @@ endif
 if cc.get_define('__PIC__') == '' and not get_option('b_staticpic')
   add_project_arguments('-fPIE', language: 'c')
 endif
-system_libraries = cc.has_function('dlopen') ? [] : ['-ldl', '-pthread'] # glibc before 2.34
 
 # With -Dc_args=-DRAFT_PLANTED_BUGS=0 the core has no bugs that could be planted (raft/bugs.h);
 # what shows them is left out of the tests then.  raft/product builds the core alone like that,
@@ -25,7 +23,7 @@ planted_bugs = '-DRAFT_PLANTED_BUGS=0' not in get_option('c_args')
 private_names = ['-DRAFT_PRIVATE_NAMES']
 # An event's values count only where its kind or a bit says so.  Once all is inlined gcc does not
 # see that, and warns of values that nothing reads (valgrind and the sanitizers find none).
-core_args = cc.get_supported_arguments('-Wno-maybe-uninitialized')
+core_args = cc.get_id() == 'gcc' ? ['-Wno-maybe-uninitialized'] : []
 
 # tools/fuzz builds every folder with what libFuzzer learns from, and links its main() in tests/.
 fuzz = '-fsanitize=fuzzer-no-link' in get_option('c_args')
