@@ -1,6 +1,7 @@
 # Tests your Raft for each change, and searches it each night in a GitHub Actions matrix.
 # It expects Wavetank as the submodule third_party/wavetank, and the folder of
-# `wavetank new --engine go` as engine/.  For another language, change the last three variables.
+# `wavetank new --engine go` as engine/.  For another language, change the last three variables,
+# and replace setup-go.  Wavetank's tools/toolchain installs GCC 16 and Python 3.15.
 name: wavetank
 "on":
   push:
@@ -12,8 +13,12 @@ name: wavetank
 env:
   BUILD_WAVETANK: |
     sudo apt-get update
-    sudo apt-get install -y meson pkg-config libcmark-dev libedit-dev \
+    sudo apt-get install -y meson ninja-build pkg-config libcmark-dev libedit-dev \
       libjansson-dev libpcre2-dev libyaml-dev zlib1g-dev
+    third_party/wavetank/tools/toolchain
+    toolchain=$PWD/third_party/wavetank/build-toolchain/bin
+    PATH=$toolchain:$PATH
+    echo "$toolchain" >>"$GITHUB_PATH"
     meson setup build third_party/wavetank
     ninja -C build wavetank
   TEST: cd engine && go test ./...
@@ -28,6 +33,9 @@ jobs:
         with:
           submodules: true
       - run: sh -ec "$BUILD_WAVETANK"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
       - name: Test
         run: WAVETANK="$PWD/build/wavetank" sh -ec "$TEST"
       - uses: actions/upload-artifact@v4
@@ -50,6 +58,9 @@ jobs:
         with:
           submodules: true
       - run: sh -ec "$BUILD_WAVETANK"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
       - run: sh -ec "$BUILD_ENGINE"
       # Each night gets a million new seeds.  Findings (exit code 1) fail the merge, not the shard.
       # A cancellation signals only the shell, which passes it on.  The step's time limit is below

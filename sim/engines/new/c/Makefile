@@ -29,6 +29,8 @@ clean:
 
 # This file changes with the flags, so that other flags cause a new build.
 .flags: always
+	@$(CC) -std=c23 -E -x c /dev/null >/dev/null || { echo "This needs GCC 16 or clang 22." \
+		"On Debian, install clang-22, and run: make CC=clang-22"; false; }
 	@echo $(COMPILE) $(LDLIBS) | cmp -s - $@ || echo $(COMPILE) $(LDLIBS) >$@
 
 .PHONY: test clean always
