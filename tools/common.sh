@@ -6,9 +6,10 @@ SCRIPT=$(cd "$(dirname "$0")" && pwd)/${0##*/}
 cd "$ROOT"
 export DEBIAN_FRONTEND=noninteractive
 export PATH=/usr/lib/llvm-22/bin:$PATH # Debian's default clang is too old for C23
+export PATH=$ROOT/build-toolchain/bin:$PATH # from tools/toolchain
 
 LIBRARY_PACKAGES=(libcmark-dev libedit-dev libjansson-dev libpcre2-dev libyaml-dev zlib1g-dev)
-REQUIRED_PACKAGES=(meson ninja-build gcc libc6-dev pkg-config "${LIBRARY_PACKAGES[@]}")
+REQUIRED_PACKAGES=(meson ninja-build binutils libc6-dev pkg-config "${LIBRARY_PACKAGES[@]}")
 TEST_PACKAGES=(check g++ gdb git junit4 make perl tmux)
 PAGE_PACKAGES=(clang-22 lld-22 wasi-libc libclang-rt-22-dev-wasm32)
 DRAW_PACKAGES=(librsvg2-bin plantuml default-jre-headless fontconfig fonts-dejavu-core)
@@ -64,6 +65,68 @@ installed() {
 
 is_debian() { command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; }
 
+# version COMMAND… : the first version number that the command prints, or nothing.
+version() { "$@" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1 || true; }
+
+is_older() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -n 1)" != "$2" ]; } # VERSION WANTED
+
+# compiler_fault COMMAND : prints why this compiler cannot build Wavetank, or nothing if it can.
+# shellcheck disable=SC2086 # COMMAND and CFLAGS may have several words
+compiler_fault() {
+    local name=GCC wanted=16 found
+    found=$(version $1 --version)
+    case $($1 --version 2>/dev/null) in *clang*) name=clang wanted=22 ;; esac
+    if [ -z "$found" ]; then
+        echo "there is no $1"
+    elif is_older "$found" $wanted; then
+        echo "$1 is $name $found"
+    elif [ -d /usr/include ] && [[ $($1 ${CFLAGS-} -E -v -x c /dev/null 2>&1) != *' /usr/include'* ]]; then
+        echo "$1 does not see the system's headers in /usr/include"
+    fi
+}
+
+python_fault() { # PROGRAM, like compiler_fault
+    local found
+    found=$(version "$1" --version)
+    if [ -z "$found" ]; then
+        echo "there is no $1"
+    elif is_older "$found" 3.15; then
+        echo "$1 is $found"
+    fi
+}
+
+# is_outdated FOLDER : whether Meson remembers a compiler or a Python for this build folder that is
+# too old, gone, or replaced by another version.  Meson 1.0 tells them only in its log.
+is_outdated() {
+    local log=$1/meson-logs/meson-log.txt compiler found python
+    [ -f "$log" ] || return 1
+    read -r found compiler < <(
+        sed -nE 's/^C compiler for the host machine: (.*) \([a-z]+ ([0-9.]+) ".*/\2 \1/p' "$log")
+    python=$(sed -nE 's/^Program python3 found: YES [^(]*\((.*)\)$/\1/p' "$log" | head -n 1)
+    # shellcheck disable=SC2086 # it may have several words
+    [ "$(version $compiler --version)" != "$found" ] ||
+        [ -n "$(compiler_fault "$compiler")$(python_fault "${python:-python3}")" ]
+}
+
+# check_toolchain FOLDER : ends the script with one message, unless a compiler and Python are there
+# to build in this folder.  A folder that is in order keeps its compiler, whatever `cc` is.
+check_toolchain() {
+    local compiler='' python
+    if [ ! -f "$1/build.ninja" ] || is_outdated "$1"; then
+        compiler=$(compiler_fault "${CC:-$(command -v cc || command -v gcc || command -v clang || echo cc)}")
+    fi
+    python=$(python_fault python3)
+    [ -n "$compiler$python" ] || return 0
+    {
+        [ -z "$compiler" ] || echo "Wavetank needs GCC 16 or clang 22, but $compiler."
+        [ -z "$python" ] || echo "Wavetank needs Python 3.15, but $python."
+        echo "On Linux with glibc, get GCC and Python from conda-forge by running this in $ROOT:"
+        [ -z "$compiler" ] || [ -z "${CC-}" ] || echo "   unset CC"
+        echo "   ./tools/toolchain"
+    } >&2
+    die "nothing was installed or built; see docs/tutorial/install.md"
+}
+
 # with_apt COMMAND… : runs the command when no other script is using apt.  apt's own lock would end
 # a second `apt-get update` instead of making it wait.
 with_apt() { (flock 9 && "$@" 9<&-) 9<"$(command -v apt-get)"; }
@@ -111,7 +174,7 @@ need_environment() {
 }
 
 install_environment() { # FOLDER REQUIREMENTS
-    ! cmp -s "$2" "$1/requirements.txt" || return 0
+    if cmp -s "$2" "$1/requirements.txt" && [ -z "$(python_fault "$1/bin/python3")" ]; then return; fi
     say "Installing $2 into $1"
     python3 -m venv --clear "$1" || return
     again "$1/bin/pip" install -q --disable-pip-version-check -r "$2" || return
@@ -196,13 +259,33 @@ with_sanitizers() {
         -Dwerror=false -Db_sanitize=address,undefined -Db_lundef=false -Doptimization=g
 }
 
+# renew FOLDER : empties a build folder and configures it with today's compiler and Python.  It keeps
+# its options, and what tools/engines has built.
+renew() {
+    local folder=$1 flags code=0
+    say "Renewing $folder/, whose compiler or Python is too old, gone or replaced"
+    # Of the options, --wipe forgets only those that came from the environment.
+    flags=$(python3 -c '
+import json, shlex, sys
+print(shlex.join(next(x["value"] for x in json.load(sys.stdin) if x["name"] == "c_args")))
+' <"$folder/meson-info/intro-buildoptions.json")
+    [ ! -d "$folder/engines" ] || mv "$folder/engines" "$folder-engines"
+    CFLAGS=$flags quietly meson setup --wipe "$folder" || code=$?
+    [ ! -d "$folder-engines" ] || mv "$folder-engines" "$folder/engines"
+    return $code
+}
+
 # configure FOLDER [--cross-file FILE] OPTION… : makes a build folder, or takes the one that
 # is there, whose machine cannot change.
 configure() {
     local folder=$1
     shift
     if [ -f "$folder/build.ninja" ]; then
-        if [ "${1-}" = --cross-file ]; then shift 2; fi
+        if [ "${1-}" = --cross-file ]; then
+            shift 2
+        elif is_outdated "$folder"; then
+            renew "$folder" || return
+        fi
         quietly meson configure "$folder" "$@"
     else
         meson setup "$folder" "$@" >"$folder.log" 2>&1 || { cat "$folder.log"; return 1; }

@@ -10,15 +10,11 @@ BASE = ("awk", "bash", "dirname", "env", "grep", "head", "mkdir", "mktemp", "rm"
 
 
 def test_what_is_missing_is_named_with_its_version(t):
-    os.mkdir(t.path("bin"))
-    for tool in BASE:
-        os.symlink(shutil.which(tool), t.path(f"bin/{tool}"))
-    done = subprocess.run([os.path.join(ROOT, "tools/engines")], capture_output=True, text=True,
-                          env={"PATH": t.path("bin"), "HOME": t.folder}, check=False)
+    done = with_stubs(t, {})
     check(done.returncode == 0, done.stdout + done.stderr)
     for engine, needs in (("etcd", "Go 1.27"), ("tikv", "Rust 1.100"), ("craft", "C-Raft 0.15"),
                           ("microraft", "JDK 25"), ("go", "Go 1.27"), ("java", "JDK 25"),
-                          ("rust", "Rust 1."), ("python", "Python 3."), ("c", "gcc or clang"),
+                          ("rust", "Rust 1."), ("python", "Python 3."), ("c", "GCC 16 or clang 22"),
                           ("hashicorp", "Go 1.27"), ("openraft", "Rust 1.100")):
         check(f"left out  {engine:9} it needs {needs}" in done.stdout, done.stdout + done.stderr)
 
@@ -53,9 +49,9 @@ def with_stubs(t, stubs, *names):
 @pytest.mark.parametrize("named", [False, True])
 @pytest.mark.parametrize(("engine", "tool", "version"), [
     ("go", "go", "go1.27.0"), ("rust", "cargo", "cargo 1.100.0"), ("java", "javac", "javac 25.0.1"),
-    ("c", "cc", "cc 16.2.0")])
+    ("c", "cc", "cc 16.2.0 /usr/include")])
 def test_a_build_that_fails_with_its_toolchain_exits_with_1(t, engine, tool, version, named):
-    stubs = {tool: f'case $* in *version | env*) echo {version} ;; *) echo "no space"; exit 1 ;; esac',
+    stubs = {tool: f'case $* in *version | env* | -E*) echo {version} ;; *) echo "no space"; exit 1 ;; esac',
              "python3": "echo Python 3.15.0"}
     done = with_stubs(t, stubs, *[engine, "python"] * named)
     assert done.returncode == 1, done

@@ -2,20 +2,25 @@
 
 $TEST_BASH names the shell, for example a bash 3.2."""
 
+import ast
 import glob
+import json
 import os
 import re
 import shutil
 import subprocess
+import sys
 
 import pytest
 from harness import PROGRAM, ROOT, Result, check
 
 BASH = os.environ.get("TEST_BASH") or shutil.which("bash")
-BASIC = "awk basename cat dirname find grep ln mkdir mv rm sed sort tail tee touch xargs"
+BASIC = "awk basename cat dirname find grep head ln mkdir mv rm sed sort tail tee touch xargs"
 SCENARIO = "partitions/partitioned_leader_steps_down"
 STUBS = {
-    "cc": "",
+    "ar": "",
+    "cc": "echo cc 16.2.0; echo ' /usr/include'",
+    "python3": "echo Python 3.15.0",
     "pkg-config": 'test "$2" != "$NO_LIBRARY"',
     "meson": 'mkdir -p "$2"; touch "$2/build.ninja"',
     "ninja": """awk 'BEGIN { for (i = 1; i <= 500; i++) printf "[%3d%%] Compiling\\n", i / 5 }'
@@ -41,11 +46,107 @@ def prepare(t, **commands):
 
 
 def script(t, *args, **variables):
-    env = t.environment(PATH=t.path("bin"), WAVETANK=PROGRAM, CC=None, JAVA_HOME=None, **variables)
+    defaults = {"PATH": t.path("bin"), "WAVETANK": PROGRAM, "CC": None, "JAVA_HOME": None}
+    env = t.environment(**defaults | variables)
     done = subprocess.run(
         [BASH, *args], cwd=t.folder, env=env, capture_output=True, text=True, check=False
     )
     return Result(args, done.returncode, done.stdout, done.stderr, 0)
+
+
+OLD_GCC = "echo 'cc (Debian 12.2.0-14) 12.2.0'"
+COMPILER = "Wavetank needs GCC 16 or clang 22, but "
+PYTHON = "Wavetank needs Python 3.15, but "
+
+
+@pytest.mark.parametrize(
+    ("commands", "faults"),
+    [
+        ({"cc": OLD_GCC, "python3": "echo Python 3.11.2"}, ["GCC 12.2.0", "python3 is 3.11.2"]),
+        ({"cc": "echo Debian clang version 19.1.7"}, ["cc is clang 19.1.7"]),
+        ({"cc": "echo cc 16.2.0; echo ' /env/sysroot/usr/include'"}, ["the system's headers"]),
+        ({"python3": "echo Python 3.9.2"}, ["python3 is 3.9.2"]),
+        ({"python3": None}, ["there is no python3"]),
+    ],
+    ids=["Debian", "old clang", "own headers", "old Python", "no Python"],
+)
+def test_one_message_names_what_is_missing_before_anything_is_installed(t, commands, faults):
+    if "the system's headers" in faults and not os.path.isdir("/usr/include"):
+        pytest.skip("this system has no /usr/include")
+    prepare(t, **{"apt-get": "touch installed", "dpkg-query": ""}, **commands)
+    done = script(t, "tools/demo").expect(4, err=[*faults, "\n   ./tools/toolchain\n"])
+    assert (COMPILER in done.err, PYTHON in done.err) == ("cc" in commands, "python3" in commands)
+    assert not done.out
+    assert not t.exists("installed")
+    assert not t.exists("build")
+
+
+@pytest.mark.slow
+def test_the_compiler_is_that_of_the_variable_or_else_that_of_the_toolchain(t):
+    prepare(t, cc=OLD_GCC, mine="echo clang version 22.1.8; echo ' /usr/include'")
+    command = "source tools/common.sh; check_toolchain build"
+    script(t, "-c", command, CC="mine -g").expect(0)
+    stub(t, "build-toolchain/bin/cc", STUBS["cc"])
+    script(t, "-c", command).expect(0)
+    script(t, "-c", command, CC="gone").expect(4, err=["there is no gone", "   unset CC\n"])
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("meson"), reason="it needs Meson")
+@pytest.mark.parametrize(
+    ("tool", "now"),
+    [("cc", None), ("cc", "echo cc 99.1.0"), ("python3", None), ("python3", "echo Python 3.11.2")],
+)
+def test_an_outdated_build_folder_is_renewed_with_its_options_and_engines(t, tool, now):
+    t.write("tools/common.sh", t.read(f"{ROOT}/tools/common.sh"))
+    t.write("meson.build", "project('x', 'c')\nfind_program('python3', version: '>=3.15')\n")
+    for name in "cc", "python3":
+        stub(t, f"old/{name}", f'exec "{shutil.which(name)}" "$@"')
+    path = os.environ["PATH"]
+    first = "source tools/common.sh; configure build -Doptimization=s"
+    old = {"PATH": f"{t.path('old')}:{path}", "CC": t.path("old/cc"), "CFLAGS": "-DMINE='a b'"}
+    script(t, "-c", first, **old).expect(0)
+    t.write("build/engines/etcd.so", "")
+    later = "source tools/common.sh; check_toolchain build; configure_product"
+    script(t, "-c", later, PATH=path, CC="gone").expect(0, not_out="Renewing")
+
+    os.remove(t.path(f"old/{tool}"))
+    if now:
+        stub(t, f"old/{tool}", now)
+    script(t, "-c", later, PATH=path, CC="gone").expect(4, err="there is no gone")
+    script(t, "-c", later, PATH=path).expect(0, out="Renewing build/")
+    script(t, "-c", later, PATH=path).expect(0, not_out="Renewing")
+    options = json.loads(t.read("build/meson-info/intro-buildoptions.json"))
+    values = {option["name"]: option["value"] for option in options}
+    assert (values["optimization"], values["c_args"]) == ("s", ["-DMINE=a b"])
+    assert t.exists("build/engines/etcd.so")
+
+
+@pytest.mark.skipif(not shutil.which("make"), reason="it needs make")
+def test_the_c_template_names_the_compiler_that_it_needs(t):
+    stub(t, "old", "echo 'unrecognized option' >&2; exit 1")
+    t.write("mine/Makefile", t.read(f"{ROOT}/sim/engines/new/c/Makefile"))
+    for name in "my_raft.c", "raft.c", "raft.h":
+        t.write(f"mine/{name}", "")
+    done = script(t, "-c", "make -C mine CC=../old", PATH=os.environ["PATH"])
+    done.expect(2, out="This needs GCC 16 or clang 22.")
+
+
+@pytest.mark.slow
+def test_the_python_binding_names_the_python_that_it_needs(t):
+    binding = f"{ROOT}/sim/engines/sdk/python"
+    ast.parse(t.read(f"{binding}/wavetank/__init__.py"), feature_version=(3, 8))
+    program = """import sys
+sys.version_info = (3, 14, 2)
+try:
+    from wavetank import observed
+finally:
+    print([name for name in sys.modules if name.startswith("wavetank.")])
+"""
+    command = [sys.executable, "-Bc", program]
+    done = subprocess.run(command, cwd=binding, capture_output=True, text=True, check=False)
+    assert "binding needs Python 3.15" in done.stderr
+    assert done.stdout == "[]\n"  # an older Python cannot parse the other modules
 
 
 @pytest.mark.slow

@@ -5,7 +5,7 @@
 # there is none.  A package without a row is a command that has the same name everywhere.
 PACKAGE_TABLE='
 ninja-build            command:ninja             ninja-build         samurai           ninja                ninja
-gcc                    compiler:                 gcc                 gcc               gcc                  gcc
+binutils               command:ar                binutils            binutils          binutils             -
 libc6-dev              header:stdio.h            glibc-devel         musl-dev          glibc                -
 pkg-config             command:pkg-config        pkgconf-pkg-config  pkgconf           pkgconf              pkgconf
 libjansson-dev         library:jansson           jansson-devel       jansson-dev       jansson              jansson
@@ -48,10 +48,8 @@ is_present() { # KIND:NAME
     local name=${1#*:} compiler=${CC:-$(command -v cc || command -v gcc || echo clang)}
     case ${1%%:*} in
     command) command -v "$name" ;;
-    compiler) $compiler --version ;;
     header) [ -f "/usr/include/$name" ] || $compiler -E -x c - <<<"#include <$name>" ;;
     library) pkg-config --exists "$name" ;;
-    module) python3 -c "import $name" ;;
     font) fc-list | grep "$name" ;;
     file) [ -e "$name" ] ;;
     esac >/dev/null 2>&1
