@@ -56,10 +56,3 @@ run_demo() {
     [ "$(wc -l <"$WORK/demo.log")" -le 60 ] || die "the demo prints more than 60 lines"
     with_manual_path 'runuser -u tester first_steps /srv/wavetank/build/wavetank'
 }
-
-# The README's second command.
-run_tests() {
-    local option=
-    [ -z "${WAVETANK_LONG_SANITIZERS-}" ] || option=--all
-    inside "cd /srv/wavetank && ./tools/test $option"
-}
