@@ -53,12 +53,6 @@ FINDINGS = {
         "repeated_read_request": ANSWERED,
         "batched_append": 'applied ["A", "B"], but its successor applied ["A", "C"]',
     },
-    "openraft": {
-        "log_id_is_used_once": 'the nodes applied ["B"], ["A"] and ["B"]',
-        "leader_has_committed_entry": "a linearizable read on the leader lacks it",
-        "acknowledged_snapshot_is_durable": "acknowledged index 2, but its disk ends at 1",
-        "lease_and_restart": ANSWERED,
-    },
     "craft": {"ack": "B was acknowledged", "vote": "both leaders"},
     "microraft": {
         "committedWriteSurvives": "acknowledged 'write 1'",
@@ -130,8 +124,7 @@ def problems(library, results):
 
 
 def main():
-    runners = {"etcd": go, "hashicorp": go, "tikv": cargo, "openraft": cargo,
-               "craft": fixture, "microraft": java}
+    runners = {"etcd": go, "hashicorp": go, "tikv": cargo, "craft": fixture, "microraft": java}
     failed = False
     for library, runner in runners.items():
         results = runner(library, Path(sys.argv[1]).resolve())

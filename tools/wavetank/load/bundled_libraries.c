@@ -12,7 +12,7 @@ static const bundled_library libraries[] = {
     {"etcd", "3.7.0", .file = "etcd", .quicker = "etcd.so"},
     {"hashicorp", "1.7.3", .file = "hashicorp", .quicker = "hashicorp.so"},
     {"microraft", "0.9", .file = "microraft/engine", .is_java = true},
-    {"openraft", "0.10.0-alpha.37", .file = "openraft.so"},
+    {"openraft", "0.10.2", .file = "openraft.so"},
     {"tikv", "0.7.0", .file = "tikv.so"},
 };
 enum { LIBRARIES = sizeof libraries / sizeof *libraries };

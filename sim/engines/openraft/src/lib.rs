@@ -171,12 +171,12 @@ impl wavetank::Server for Server {
         };
         let (id, seed) = (node.id(&node.name), node.seed);
         let store = Store::load(node, tasks.port().clone());
-        let config = config.validate().ok().filter(|c| c.heartbeat_interval > 0);
+        let config = config.validate().ok();
         let has_config = config.is_some();
         let raft = config.and_then(|config| {
             let new = Raft::new(id, Arc::new(config), store.clone(), store.clone(), store.clone());
             let started = tasks.run(Seeded::scope(seed, new)).expect("a start without a write");
-            started.map_err(|fatal| halt(&store, &fatal)).ok()
+            started.map_err(|error| halt(&store, error.fatal().expect("a valid config"))).ok()
         });
         Server {
             raft,
@@ -219,6 +219,8 @@ impl wavetank::Server for Server {
             let leave = self.change_members(ChangeMembers::AddVoterIds(BTreeSet::new()), true);
             self.tasks.run(leave);
         }
+        // A leader ends a transfer that has timed out only by an automatic election.
+        self.raft().runtime_config().elect(timer == Timer::Heartbeat);
         let task = self.task(move |raft| async move {
             match timer {
                 Timer::Election => raft.trigger().elect(pre_vote).await,
@@ -226,6 +228,7 @@ impl wavetank::Server for Server {
             }
         });
         self.tasks.run(task);
+        self.raft().runtime_config().elect(false);
         Ok(())
     }
     /// `elect` ignores the lease that this node has granted, so its caller must not.
@@ -353,7 +356,7 @@ impl wavetank::Server for Server {
         if let Err(fatal) = &metrics.running_state {
             halt(&self.store, fatal);
             if self.shown.is_none() {
-                return; // nothing tells whether it had resumed its leadership
+                return; // nothing tells which role it had taken
             }
         }
         self.tasks.answer(answer);
@@ -395,7 +398,7 @@ pub fn main() {
     wavetank::connect_log!(log::LevelFilter::Info);
     wavetank::run::<Server>(About {
         name: "openraft",
-        version: "0.10.0-alpha.37",
+        version: "0.10.2",
         messages: network::MESSAGES,
         can: &[
             "campaign",
@@ -442,7 +445,6 @@ pub fn main() {
         always_guards_leader: true,
         leaders_ordered_by_node: true,
         stores_leader_as_vote: true,
-        leader_resumes: true,
         independent_nodes: true,
         reset: true,
         ..About::default()

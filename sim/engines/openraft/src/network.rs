@@ -38,6 +38,25 @@ fn last(id: &Option<LogIdOf<C>>) -> Json {
     object([("last", entry_id(id.as_ref()).into())])
 }
 
+/// An `AppendResult` on the wire. openraft's own serializable form lacks the hint of a conflict.
+type Appended = (StreamAppendResult<C>, Option<Vec<LogIdOf<C>>>);
+
+fn to_wire(result: AppendResult<C>) -> Appended {
+    let hint = match &result {
+        Err(AppendError::Conflict { hint: Some(hint), .. }) => Some(hint.log_ids.clone()),
+        _ => None,
+    };
+    (result.map_err(Into::into), hint)
+}
+
+fn from_wire((result, hint): Appended) -> AppendResult<C> {
+    let hint = hint.map(ConflictHint::new);
+    result.map_err(|error| match error {
+        StreamAppendError::Conflict(log_id) => AppendError::Conflict { log_id, hint },
+        StreamAppendError::HigherVote(vote) => AppendError::HigherVote(vote),
+    })
+}
+
 pub struct Peer(Store, u64);
 type Reply<T> = Result<T, RPCError<C>>;
 
@@ -69,14 +88,14 @@ impl RaftNetworkV2<C> for Peer {
         &mut self,
         rpc: AppendEntriesRequest<C>,
         how: RPCOption,
-    ) -> Reply<AppendEntriesResponse<C>> {
+    ) -> Reply<AppendResult<C>> {
         let entries = rpc.entries.iter().filter(|entry| entry.log_id.index > 0);
         let values = object([
             ("prev", entry_id(rpc.prev_log_id.as_ref()).into()),
             ("commit", entry_id(rpc.leader_commit.as_ref()).index.into()),
             ("entries", entries.map(|entry| self.0.shown(entry)).collect::<Vec<_>>().into()),
         ]);
-        self.call(message("AppendEntries", &rpc.vote, values, &rpc), how).await
+        self.call(message("AppendEntries", &rpc.vote, values, &rpc), how).await.map(from_wire)
     }
     async fn vote(&mut self, rpc: VoteRequest<C>, how: RPCOption) -> Reply<VoteResponse<C>> {
         self.ask("RequestVote", rpc, how).await
@@ -123,13 +142,13 @@ async fn reply_to(raft: &Raft, store: &Store, request: &Message) -> Option<Messa
             let end = rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id);
             let asked = rpc.vote;
             let reply = raft.append_entries(rpc).await.ok()?;
-            let vote = if let AppendEntriesResponse::HigherVote(own) = reply { own } else { asked };
-            let matched = entry_id(end.as_ref().filter(|_| reply.is_success())).index;
+            let vote = if let Err(AppendError::HigherVote(own)) = reply { own } else { asked };
+            let matched = entry_id(end.as_ref().filter(|_| reply.is_ok())).index;
             let failed = store.memory().first_failed;
-            let is_false = reply.is_success() && failed.is_some() && end >= failed;
+            let is_false = reply.is_ok() && failed.is_some() && end >= failed;
             wavetank::always("an entry whose write has failed is not acknowledged", !is_false);
-            let values = object([("ok", reply.is_success().into()), ("match", matched.into())]);
-            (message(kind, &vote, values, &reply), vote == asked)
+            let values = object([("ok", reply.is_ok().into()), ("match", matched.into())]);
+            (message(kind, &vote, values, &to_wire(reply)), vote == asked)
         }
         "InstallSnapshot" => {
             let (vote, meta, snapshot) = parse(raw);

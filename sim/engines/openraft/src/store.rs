@@ -102,7 +102,7 @@ impl Store {
             |ids: &BTreeSet<u64>| ids.iter().map(|&i| self.node.name_of(i).into()).collect();
         let mut configs = of.get_joint_config().iter().rev().map(names);
         let (voters, outgoing) = (configs.next().unwrap(), configs.next().unwrap_or_default());
-        let learners = names(&of.learner_ids().collect());
+        let learners = names(&of.non_write_voter_ids().collect());
         Members { voters, outgoing, learners, manual_leave: false }
     }
     /// The metrics have them too, but are stale while openraft's core waits for a write.
@@ -133,6 +133,7 @@ impl Store {
         let leader_id = LeaderId { term: node.disk.term, node_id: node.id(&node.disk.vote) };
         let vote = Vote { leader_id, committed: extra.state == b"committed" };
         store.memory().vote = Some(vote).filter(|&vote| vote != Vote::new(0, 0));
+        store.memory().heard = vote.committed; // a start renews the lease of the stored leader
         store.memory().saved_commit = node.disk.commit;
         store.memory().commit = node.disk.commit;
         let mut log = vec![(0, 0, EntryPayload::Membership(store.membership(&node.members)))];
@@ -277,7 +278,7 @@ impl RaftLogStorage<C> for Store {
         self.memory().heard = true;
         self.save().await
     }
-    /// A leader that resumes needs this, because the state machine is not durable.
+    /// `enable_leader_restore` asks for this, because the state machine is not durable.
     async fn save_committed(&mut self, committed: Option<LogIdOf<C>>) -> io::Result<()> {
         let index = entry_id(committed.as_ref()).index;
         let leads = self.memory().vote().leader_id.node_id == self.node.id(&self.node.name);
