@@ -62,21 +62,53 @@ def test_its_design_is_not_accused(t):
     cases = {
         "higher_node_wins_the_same_term": """
             cluster 3; timeout n1; timeout n3; settle; expect n3 leader term 1 and n1 vote n3""",
-        "leader_resumes": """
+        "restarted_leader_campaigns_at_once": """
             cluster 3; elect n1; propose n1 "add 1"; settle; crash n1; restart n1
-            expect n1 leader term 1 commit 2; read n1 "get" as one; settle; expect one ok "1" """,
+            expect n1 candidate term 2 commit 2; settle; expect n1 leader""",
         "unsaved_commit_makes_no_read_stale": """
             cluster 3; preset elected n1; propose n1 "add 1"; disk n1 fail; settle; disk n1 ok
-            restart n1; read n1 "get" as one; await one ok within 1s""",
+            restart n1; settle; read n1 "get" as one; await one ok "1" within 1s""",
         "new_leader_ends_a_joint_configuration": """
-            cluster 2; tolerant; preset elected n1; remove n2 at n1; elect n2
-            await n1 config n1 learners n2 within 5s""",
+            cluster 3; preset elected n1; reconfigure n3 at n1; deliver n1 -> n2; crash n1
+            elect n2; await n3 config n3 learners n1 n2 within 5s""",
         "late_refusal_reaches_the_client": """
             cluster 3; await leader within 1s; propose leader "add 1" as one; advance 100ms
             expect one retry""",
         "its_own_ticks_elect_and_keep_a_leader": """
             cluster 3; option modes ticks; await leader within 1s; advance 5s; expect all term 1
             expect event timer timer election 0 times""",
+    }
+    check_cases(t, engine(), cases)
+
+
+def test_the_bugs_of_earlier_releases_stay_fixed(t):
+    transfer = """cluster 2; spare n2; {}; preset elected n1; transfer n1 -> n2
+        await n1 leader term 2 within 1s; propose n1 "add 1" as write; settle; expect write ok"""
+    cases = {
+        "restarted_leader_reuses_no_log_id": """
+            cluster 2; preset elected n1; hold disk n1; propose n1 "add 1"; settle; crash n1
+            release disk n1; restart n1; settle; expect not n1 leader
+            await all state "1" within 5s""",
+        "restarted_leader_needs_each_committed_entry": """
+            cluster 3; preset elected n1; hold disk n1; propose n1 "add 1"; settle
+            expect n2 applied 2; crash n1; release disk n1; restart n1; settle
+            expect not n1 leader""",
+        "restarted_follower_keeps_its_lease": """
+            cluster 3; option lease_reads on; preset elected n1; cut n1 <-> n3; hold n3 -> n2
+            await n3 candidate within 1s; isolate n1; crash n2; restart n2; release n3 -> n2
+            settle; expect n3 candidate""",
+        "restarted_follower_does_not_campaign_during_its_lease": """
+            cluster 3; option lease_reads on; tolerant; preset elected n1; crash n2; restart n2
+            campaign n2; expect n2 follower term 1""",
+        "ignored_snapshot_waits_for_its_entries": """
+            cluster 3; preset elected n1; hold disk n3; propose n1 "add 1"; settle; snapshot n1
+            propose n1 "add 2"; advance 300ms; expect sent n1 -> n3 InstallSnapshot
+            expect n1 sees n3 match 1 and n3 durable 1""",
+        "transfer_times_out": transfer.format(""),
+        "transfer_times_out_with_ticks": transfer.format("option modes ticks"),
+        "leader_repeats_the_pre_vote_that_ends_its_transfer": """
+            cluster 3; option pre_vote on; preset elected n1; isolate n1; transfer n1 -> n3
+            advance 1s; expect n1 leader term 1 and sent n1 -> n2 PreVote at least 2 times""",
     }
     check_cases(t, engine(), cases)
 
@@ -142,37 +174,6 @@ def test_a_server_that_has_seen_a_newer_log_waits_longer_without_ticks_too(t):
     check_cases(t, engine(), {str(seed): story.format(seed) for seed in range(1, 9)})
 
 
-def test_a_read_may_time_out_if_a_round_trip_outlasts_a_heartbeat(t):
-    text = """cluster 2
-        seed 13648
-        option latency 1ms..40ms
-        preset elected n1
-        advance 200ms
-        advance 1s
-        settle
-        read n1 "get" as probe
-        await not probe pending within 5s
-        expect probe ok"""
-    shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
-    shrunk.expect(1, out="expect", not_out="an idle leader refuses")
-
-
-def test_a_leader_that_has_just_resumed_may_refuse_a_change(t):
-    text = """cluster 3
-        preset elected n2
-        demote n1 at n2
-        settle
-        crash n2
-        restart n2
-        settle only n1 n2
-        drop n2 -> n3 AppendEntries
-        promote n1 at n2 as probe
-        await not probe pending within 5s
-        expect probe ok"""
-    shrunk = t.wavetank("shrink", "--engine", engine(), t.scenario("x.scenario", text))
-    shrunk.expect(1, out="expect", not_out="an idle leader refuses")
-
-
 def test_a_storage_error_stops_only_its_node_in_every_mode(t):
     story = """cluster 3; option modes {}; elect n1; propose n1 "add 1"; converge
         disk n3 error write; propose n1 "add 2"; settle; expect n3 crashed
@@ -229,8 +230,10 @@ def test_a_restart_knows_each_leaders_entries_from_the_stores_own_list(t):
 
 
 def test_a_leaders_own_entry_is_not_that_of_another_leader_of_its_term(t):
-    story = """cluster 3; seed 393; option modes ticks; tolerant; preset elected n1; advance 24ms
-        hold persisted n2; advance 26ms; propose n1 "add 1"; timeout n3; hold n1 -> n2; settle
-        isolate n2; release persisted n2; heal; release n1 -> n2
-        request ada "add 1"; advance 2s; expect n2 leader term 3"""
+    story = """cluster 5; preset elected n1; propose n1 "add 1"; deliver n1 -> n2; isolate n1
+        timeout n2; timeout n3; hold n3 -> n2; hold n3 -> n4; hold n3 -> n5
+        hold n2 -> n4 AppendEntries; hold n2 -> n5 AppendEntries; settle
+        expect n2 leader log "1@1 2@1 3@2" and sent n2 -> n3 AppendEntries prev 2@1
+        release n3 -> n4; release n3 -> n5; settle; propose n3 "add 2"
+        expect n3 leader log "1@1 2@2 3@2" """
     check_cases(t, engine(), {"two_leaders": story})

@@ -238,7 +238,7 @@ def test_a_run_with_a_recovery_that_the_file_lacks_gets_no_pointer(t):
         ("craft", "old_term_counted"),
         ("tikv", "batch_follows_the_wrong_entry"),
         ("microraft", "removed_leader_votes_for_itself"),
-        ("openraft", "resumed_leader_lacks_a_commit"),
+        ("openraft", "learner_obeys_a_transfer"),
     ],
 )
 def test_each_bundled_library_has_the_version_of_its_findings(t, name, finding):

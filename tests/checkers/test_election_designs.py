@@ -165,3 +165,27 @@ def test_a_second_restart_does_not_revive_the_entries_of_an_unsaved_term(t):
     path = t.write("a.scenario", text)
     t.wavetank("run", path).expect(0)
     t.wavetank("check", "out/json/a.trace.jsonl").expect(0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("latency", "steps", "is_accused"),
+    [
+        ("1ms", "", True),
+        ("26ms", "", False),  # a round trip outlasts a heartbeat
+        ("1ms", REBOOT, False),  # it has just resumed
+    ],
+)
+def test_an_idle_leader_needs_a_reason_to_refuse_a_read(t, latency, steps, is_accused):
+    text = f"""cluster 2
+        option latency {latency}
+        option election_timeout 400ms..500ms
+        preset elected n1
+        advance 600ms
+        {steps}settle
+        read n1 "get" as probe
+        await not probe pending within 5s
+        expect probe ok"""
+    path = t.scenario("x.scenario", text)
+    shrunk = t.wavetank("shrink", *engine(f"{RESUMES} reads_time_out"), path)
+    assert ("an idle leader refuses" in shrunk.expect(1).out) == is_accused

@@ -17,6 +17,7 @@ GREETING = {
     "protocol": 1,
     "name": "designs",
     "reset": True,
+    "can": ["read"] if "reads_time_out" in VARIANTS else [],
     "modes": ["ticks", "spare"],
     "settings": ["Ticks=on if modes=ticks"],
     "messages": {
@@ -214,6 +215,8 @@ class Server:
 
     def handle(self, call: Fields) -> Fields:
         kind = call["call"]
+        if kind == "read":
+            return {"refused": "timeout"}
         if kind == "propose" and self.role != "leader":
             return {"refused": "not_leader"}
         if kind == "propose":

@@ -126,7 +126,8 @@ impl Server {
             return role; // the metrics only say that it has shut down
         }
         match (vote.leader_id.node_id == metrics.id, vote.committed) {
-            _ if memory.asking => "pre_candidate",
+            // A leader whose transfer has timed out asks too, and stays in office meanwhile.
+            _ if memory.asking && metrics.state != ServerState::Leader => "pre_candidate",
             (true, true) if saving || metrics.state == ServerState::Leader => "leader",
             (true, false) if saving || metrics.state == ServerState::Candidate => "candidate",
             _ => "follower",

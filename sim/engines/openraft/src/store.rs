@@ -81,10 +81,10 @@ impl Store {
         self.has_failed.fetch_or(fails, Ordering::Relaxed);
         (!fails).then_some(()).ok_or_else(|| io::Error::other(ERROR))
     }
-    /// An error ends the state machine's task, and the core may first notice its closed channel.
+    /// An error ends the state machine's task, and the core may then stop without a cause.
     pub fn has_caused(&self, fatal: &str) -> bool {
         let has_failed = self.has_failed.load(Ordering::Relaxed);
-        fatal.contains(ERROR) || (has_failed && fatal.ends_with("channel closed"))
+        fatal.contains(ERROR) || (has_failed && fatal == "raft stopped")
     }
     pub fn memory(&self) -> MutexGuard<'_, Memory> {
         self.memory.lock().unwrap()
