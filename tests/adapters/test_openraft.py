@@ -94,9 +94,9 @@ def test_the_bugs_of_earlier_releases_stay_fixed(t):
             expect n2 applied 2; crash n1; release disk n1; restart n1; settle
             expect not n1 leader""",
         "restarted_follower_keeps_its_lease": """
-            cluster 3; option lease_reads on; preset elected n1; cut n1 <-> n3; hold n3 -> n2
-            await n3 candidate within 1s; isolate n1; crash n2; restart n2; release n3 -> n2
-            settle; expect n3 candidate""",
+            cluster 3; option lease_reads on; preset elected n1; cut n1 <-> n3
+            await n3 candidate within 1s; isolate n1; crash n2; restart n2; settle
+            expect n3 candidate and sent n2 -> n3 RequestVoteReply granted no""",
         "restarted_follower_does_not_campaign_during_its_lease": """
             cluster 3; option lease_reads on; tolerant; preset elected n1; crash n2; restart n2
             campaign n2; expect n2 follower term 1""",

@@ -171,17 +171,17 @@ def test_a_second_restart_does_not_revive_the_entries_of_an_unsaved_term(t):
 @pytest.mark.parametrize(
     ("latency", "steps", "is_accused"),
     [
-        ("1ms", "", True),
+        ("25ms", "", True),
         ("26ms", "", False),  # a round trip outlasts a heartbeat
-        ("1ms", REBOOT, False),  # it has just resumed
+        ("25ms", REBOOT, False),  # it has just resumed
     ],
 )
 def test_an_idle_leader_needs_a_reason_to_refuse_a_read(t, latency, steps, is_accused):
     text = f"""cluster 2
         option latency {latency}
-        option election_timeout 400ms..500ms
+        option election_timeout 400ms..600ms
         preset elected n1
-        advance 600ms
+        advance 700ms
         {steps}settle
         read n1 "get" as probe
         await not probe pending within 5s
