@@ -132,6 +132,7 @@ def test_a_truncation_down_to_the_snapshot_deletes_nothing_before_it(t):
     ("library", "rule", "words"),
     [
         ("openraft", "higher_term_is_adopted", "gets RequestVote of term 3, and stays in term 2"),
+        ("openraft", "leader_sends_heartbeats", "nothing when its heartbeat timer expires"),
         ("hashicorp", "leader_restarts_timer", "lets its timer run on"),
         ("hashicorp", "candidate_follows_leader", "gets InstallSnapshot from n1, the leader of"),
     ],
