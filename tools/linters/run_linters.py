@@ -35,9 +35,9 @@ GO_TAGS = ("", "wavetank_library", "wavetank_goroutines", "wavetank_goroutines,f
 GO_BUILDS = (*(("", tags) for tags in GO_TAGS), ("darwin", ""))  # "" is this system
 OVERLAY_VET = Path(__file__).resolve().with_name("overlay_vet")
 # All crates get the same settings, so that they share what is compiled. The adapter of openraft
-# needs the flag, and its reproductions turn the assertions off.
+# needs the flag.
 CARGO_SETTINGS = {"RUSTFLAGS": "--cfg tokio_unstable", "CARGO_INCREMENTAL": "0",
-                  "CARGO_PROFILE_DEV_DEBUG": "false", "CARGO_PROFILE_DEV_DEBUG_ASSERTIONS": "false"}
+                  "CARGO_PROFILE_DEV_DEBUG": "false"}
 NO_ANALYZER = "--checks=-clang-analyzer-*"
 
 
