@@ -218,11 +218,18 @@ def test_cutting_a_stale_tail_is_a_remark(t):
 
 
 @pytest.mark.slow
-def test_a_follower_may_win_and_append_in_the_step_of_a_request(t):
-    text = (
+@pytest.mark.parametrize(
+    "text",
+    [
         'cluster 3\noption persisted_latency 0ms..20ms\noption modes "short_reads"\ntolerant\n'
         'preset elected n1\npropose n1 "add 1"\nreconfigure n3\nsettle\nreconfigure n2\n'
-        'advance 61ms\npropose n1 "add 1"\nelect n2\n'
-    )
+        'advance 61ms\npropose n1 "add 1"\nelect n2\n',
+        'cluster 3\nseed 5062\noption modes "ticks short_reads"\ntolerant\npreset elected n1\n'
+        'reconfigure n3\nsettle\npropose n1 "add 1"\nreconfigure n2\npause n1\nadvance 120ms\n'
+        'resume n1\nadvance 44ms\npropose n1 "add 1"\ndrop n1 -> n2 AppendEntries\nadvance 174ms\n',
+    ],
+    ids=["with its own entry", "before its own entry"],
+)
+def test_a_follower_may_win_and_append_in_the_step_of_a_request(t, text):
     engine = built_engine("openraft", "openraft.so")
     t.wavetank("run", "--engine", engine, t.scenario("x.scenario", text)).expect(0)

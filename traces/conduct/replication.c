@@ -265,6 +265,10 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
         return;
     const uint64_t term = review_term_of_office(s, after);
     const uint64_t old_last = re->before.last.index, last = after->last.index;
+    /* A sole voter can take a request's entries as a follower, and win in the same reaction. */
+    const bool ends_with_request = is_elected &&
+                                   reaction_takes(re, TRACE_RPC_APPEND, /*reply=*/false) &&
+                                   trace_fields_of(re->message).end == last;
     trace_breach *b = NULL;
     if (after->role_id != SIM_LEADER) {
         if (append && re->input->kind == SIM_EVENT_REQUEST && !logs_was_offered(r, s, last))
@@ -275,7 +279,7 @@ static void judge_own_entries(review *r, server *s, const trace_node *after)
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
                           "leads term %" PRIu64 ", and deletes its entry %" PRIu64, after->term,
                           last + 1);
-    } else if (append && last > old_last && after->last.term != term) {
+    } else if (append && last > old_last && after->last.term != term && !ends_with_request) {
         b = review_accuse(r, s, FIGURE_2_only_leader_appends, re->input,
                           "leads term %" PRIu64 ", and appends %s", term,
                           trace_entry(after->last).text);
