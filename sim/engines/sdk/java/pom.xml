@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>wavetank</groupId>
   <artifactId>wavetank</artifactId>
-  <version>0.16.0</version>
+  <version>0.17.0</version>
   <name>Wavetank's Java binding</name>
   <description>Runs a Raft library in Wavetank, a deterministic cluster simulator</description>
 

@@ -31,7 +31,7 @@ import java.util.logging.Level;
  */
 public final class Wavetank {
     /** The version of this binding, which is that of Wavetank. */
-    public static final String VERSION = "0.16.0";
+    public static final String VERSION = "0.17.0";
 
     private static volatile long now;
     private static volatile boolean logs;
