@@ -50,7 +50,25 @@ static const struct {
     const char *required, *optional;
 } fact_fields[] = {LOG_FACTS(FACT_FIELDS)};
 
-extern const char *const log_format_texts[]; /* from embed_formats.py; ends with NULL */
+/* ccache does not see a change of an embedded file, unless the source mentions __TIME__. */
+static const char *const built_in_texts[] = {
+    (const char *)(const unsigned char[]){
+#embed "formats/etcd.format" suffix(, 0)
+    },
+    (const char *)(const unsigned char[]){
+#embed "formats/hashicorp.format" suffix(, 0)
+    },
+    (const char *)(const unsigned char[]){
+#embed "formats/kraft.format" suffix(, 0)
+    },
+    (const char *)(const unsigned char[]){
+#embed "formats/nuraft.format" suffix(, 0)
+    },
+    (const char *)(const unsigned char[]){
+#embed "formats/raft_rs.format" suffix(, 0)
+    },
+    NULL,
+};
 
 typedef struct parser {
     log_format *format;
@@ -410,7 +428,7 @@ log_format *log_format_read(const char *path, const char *bytes, size_t len, sim
 
 log_format *log_format_built_in(uint32_t index)
 {
-    const char *text = log_format_texts[index];
+    const char *text = built_in_texts[index];
     sim_text errors = {0};
     if (!text)
         return NULL;
