@@ -11,14 +11,7 @@
 
 /* The address sanitizer is told which bytes belong to nobody, and gets some behind each block.
  */
-#ifdef __SANITIZE_ADDRESS__
-#define IS_CHECKED 1
-#elif defined __has_feature
-#define IS_CHECKED __has_feature(address_sanitizer)
-#else
-#define IS_CHECKED 0
-#endif
-#if IS_CHECKED
+#if __has_feature(address_sanitizer)
 #include <sanitizer/asan_interface.h>
 #define FORBID(at, bytes) __asan_poison_memory_region(at, bytes)
 #define ALLOW(at, bytes)  __asan_unpoison_memory_region(at, bytes)

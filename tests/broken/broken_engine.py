@@ -1,7 +1,5 @@
 """Compiles the library of library.h, and gives out copies with a flaw."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

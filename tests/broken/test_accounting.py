@@ -1,7 +1,5 @@
 """Every run is counted once, and all outputs have the same counts."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -5,8 +5,6 @@ Each cell is tried on a plug-in and on a program.  It must fail, or say what was
 flaw needs only a line in FLAWS, and then meets every column.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """`fuzz --against` shows the real differences of two builds, and only those."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from xml.etree import ElementTree

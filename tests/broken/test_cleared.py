@@ -1,7 +1,5 @@
 """What follows a recovery is held against the library, unless there is evidence for it."""
 
-from __future__ import annotations
-
 import json
 import platform
 from pathlib import Path

@@ -3,8 +3,6 @@
 Each write adds another power of two, so the final state shows exactly which ones have survived.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """`accepting loss`: what a recovery gives up, and what is still a violation after it."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Backups and forced memberships: their verdicts, and what the reports say that they cost."""
 
-from __future__ import annotations
-
 import json
 import random
 import sys

@@ -1,7 +1,5 @@
 """A verdict depends neither on the length of a run nor on what a node has forgotten."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -3,8 +3,6 @@
 `keeps` commits the whole log, and `discards` drops its last entry. The others refuse, or are wrong.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import sys
 from pathlib import Path

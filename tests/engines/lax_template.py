@@ -5,8 +5,6 @@ by_length    a voter compares logs only by their length
 unconfirmed  a follower commits past the end of a heartbeat, which it answers with HeartbeatReply
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any, NamedTuple

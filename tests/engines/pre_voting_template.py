@@ -1,8 +1,6 @@
 """The Python template, correct, with two declared habits: each election begins with a pre-vote,
 and a node that knows a leader gives no vote."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Any, NamedTuple

@@ -6,8 +6,6 @@ So this table is no golden file that a flag rewrites. Add a row for a new blocke
 the cause in a row. The blocker's second text, which is for people, may change.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -5,8 +5,6 @@
 
 It never looks at a log, so it also sees stale reads, wrong states and repeated requests."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -4,8 +4,6 @@ An entry points to the one before it, and equal chains are one object.  So `is` 
 from their first entry on, and a snapshot stands for the chain that it was made of.  Nothing is ever
 dropped, however long the run is."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 

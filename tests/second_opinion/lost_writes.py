@@ -5,8 +5,6 @@
 Only the events of recoveries.py give up a write.  A backup holds nothing here.  A damaged disk
 counts as whole, so Wavetank may see a loss that this judge does not."""
 
-from __future__ import annotations
-
 from cluster_past import Cluster, Entry, holds
 from recoveries import Effect, effect_of
 from stored_trace import Trace, has_ended, last_in_flight, point_of

@@ -7,8 +7,6 @@ It reads only logs, disks and the operator's restarts.  The result is a trace wi
 kind `given_up`, which the two judges follow.  These have the fields of Wavetank's event `loss`,
 which is a claim here, and excuses nothing."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, replace
 

@@ -10,8 +10,6 @@ decide it.  The exit code is then 1.  It also lists the violations that neither 
 Those are no failure, because Wavetank often stops a run before the harm is done.  The scenarios and
 the traces of all these runs stay in the folder of --work."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

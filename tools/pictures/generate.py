@@ -4,8 +4,6 @@ It uses $WAVETANK, or else the newest build*/wavetank. An image that needs a mis
 left as it is, and the output says so. ./tools/page builds what the playground needs, and
 `.ci/release toolchains` fetches Neovim."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

@@ -3,8 +3,6 @@
 legend.scenario has a section for each sign. A strip is found by the labels in its first and last
 row, not by its position, so the legend follows changes of the layout and fails if a label goes."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from dataclasses import dataclass

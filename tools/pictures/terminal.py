@@ -3,8 +3,6 @@
 A screenshot would be large, and would differ with the fonts of each machine. tmux reports each
 cell's character and colors instead, so the same screen always gives the same few kilobytes."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import time

@@ -1,7 +1,5 @@
 """A temporary folder in which the program runs as it does for a reader of the manual."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

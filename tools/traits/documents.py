@@ -1,7 +1,5 @@
 """The parts of the protocol's schema and of the manual that follow the table of traits."""
 
-from __future__ import annotations
-
 import json
 import re
 

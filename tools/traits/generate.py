@@ -1,8 +1,6 @@
 """Rewrites all that follows the table in sim/engine_traits.c: the flags and calls of the four
 bindings, the protocol's schema, and the tables of the manual."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads the table of sim/engine_traits.c, by compiling it with a program that prints it."""
 
-from __future__ import annotations
-
 import subprocess
 import tempfile
 from pathlib import Path

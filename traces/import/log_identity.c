@@ -503,7 +503,6 @@ static void fold_member(log_fact *fact, log_fact *list, const log_fact *previous
     } else if (is_listed) {
         fact->kind = FACT_REMOVED;
     } else { /* a voter on its own makes a new list: the previous one, and this voter */
-        /* With `flag ? list->voters | voter : voter`, gcc 14.2 would read a NULL list. */
         fact->voters = voter;
         if (list && list->cluster == fact->cluster)
             fact->voters |= list->voters;

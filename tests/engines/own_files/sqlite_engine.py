@@ -4,8 +4,6 @@ SQLite syncs in its own C code, where the binding cannot see it. So this engine 
 `syncs`, and its files survive a crash as they were written.
 """
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import sys

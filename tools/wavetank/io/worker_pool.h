@@ -37,7 +37,7 @@ typedef struct pool_message {
 
 /* Call this for a struct before it is sent.  Otherwise valgrind reports its padding, among the
  * errors that the author of a plug-in is looking for. */
-#if defined(__GNUC__) && __GNUC__ >= 11
+#if __has_builtin(__builtin_clear_padding) /* clang lacks it */
 #define POOL_CLEAR_PADDING(pointer) __builtin_clear_padding(pointer)
 #else
 #define POOL_CLEAR_PADDING(pointer) ((void)(pointer))

@@ -6,14 +6,6 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#if defined(__has_feature)
-#if __has_feature(address_sanitizer)
-#define RESERVES_ADDRESSES
-#endif
-#elif defined(__SANITIZE_ADDRESS__)
-#define RESERVES_ADDRESSES
-#endif
-
 enum { SECONDS_MAX = 5, MEMORY_MIB_MAX = 1024 };
 
 typedef struct job {
@@ -39,7 +31,7 @@ static void work(void *self, pool_message *task)
     const job *j = self;
     (void)task;
     close(STDIN_FILENO);
-#ifndef RESERVES_ADDRESSES /* AddressSanitizer reserves terabytes */
+#if !__has_feature(address_sanitizer) /* which reserves terabytes */
     const rlim_t bytes = (rlim_t)MEMORY_MIB_MAX << 20;
     setrlimit(RLIMIT_AS, &(struct rlimit){bytes, bytes});
 #endif

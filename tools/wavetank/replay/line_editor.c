@@ -11,7 +11,7 @@
 
 enum { HISTORY_LINES = 500, CONTROL = 0x1f };
 
-#ifdef __SANITIZE_ADDRESS__
+#if __has_feature(address_sanitizer)
 #include <sanitizer/lsan_interface.h>
 /* libedit never frees the two names that EL_ADDFN copies. This program does not call wcsdup. */
 const char *__lsan_default_suppressions(void)

@@ -1,7 +1,5 @@
 """The Raft of the template `python`, on the files S, N and L of order_store.c."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import sys

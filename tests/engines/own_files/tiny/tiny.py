@@ -1,8 +1,6 @@
 """The least that keeps a file, in each binding. An election adds a byte to the file, and sends a
 Ping before the sync and one after it. A node that is alone leads, and each byte is a no-op."""
 
-from __future__ import annotations
-
 import gc
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The Raft of the template `python`, on a store that follows tests/hosting/storage_ways.py."""
 
-from __future__ import annotations
-
 import mmap
 import os
 import pickle

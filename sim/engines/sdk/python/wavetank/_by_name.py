@@ -12,8 +12,6 @@ The bytes are an ordinary pickle, then a pickle by names, its length and a mark.
 knows only ordinary pickles ignores what follows the first one.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import functools

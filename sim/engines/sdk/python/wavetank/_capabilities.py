@@ -3,8 +3,6 @@
 For example, a Server with propose_with_ticket() has "answers", unless About.cannot lists that.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from importlib.machinery import EXTENSION_SUFFIXES

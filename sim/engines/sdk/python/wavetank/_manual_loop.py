@@ -1,7 +1,5 @@
 """An event loop for an adapter that drives it by itself. wavetank_asyncio.py shows how."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import wavetank

@@ -10,8 +10,6 @@ is a RequestVote with `last` 5@1, and the adapter describes nothing. A value tha
 is a mistake of the adapter. Showing a zero in its place would put false statements into reports.
 """
 
-from __future__ import annotations
-
 import enum
 import functools
 from collections.abc import Callable, Mapping

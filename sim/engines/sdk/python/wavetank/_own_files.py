@@ -3,8 +3,6 @@
 Wavetank's docs/library/own_files.md is the guide.
 """
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import os

@@ -1,7 +1,5 @@
 """Passes the standard library's ways to sync a file on to wavetank.sync()."""
 
-from __future__ import annotations
-
 import fcntl
 import functools
 import io

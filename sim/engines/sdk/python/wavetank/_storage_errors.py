@@ -5,8 +5,6 @@ A task that has got one is remembered until its next message or write, because i
 exception is then a legal stop of the node, and no crash of the engine.
 """
 
-from __future__ import annotations
-
 import sys
 from typing import Any
 

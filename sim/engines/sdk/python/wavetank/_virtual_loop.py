@@ -1,7 +1,5 @@
 """An asyncio event loop in a node's virtual time. It runs only when it is told to."""
 
-from __future__ import annotations
-
 import asyncio
 import collections
 import contextlib

@@ -5,8 +5,6 @@ intercept. So Disk remembers what Wavetank's disk has, and reports the differenc
 has the entries a b c and the storage now shows a d, that is one append of d at index 2.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple

@@ -23,8 +23,6 @@ There are no sockets or subprocesses, and run_in_executor() runs its function in
 library reads time.monotonic(), call wavetank.use_virtual_clock() before you import it.
 """
 
-from __future__ import annotations
-
 import abc
 import asyncio
 import collections

@@ -28,8 +28,6 @@ or stores a snapshot under a wrong index gets the same message.
 Wavetank's docs/library/python.md is the guide.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import sys

@@ -7,8 +7,6 @@
 The program is $WAVETANK, or else `wavetank` on the PATH. `pytest --cov` also measures the engine.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re
