@@ -1,13 +1,11 @@
 /* engine_layout.h - the number by which a plug-in proves that it has this program's layout.
  *
- * sim/engine.h includes this header. SIM_ENGINE_VERSION has two parts:
+ * sim/engine.h includes this header.  A plug-in with another SIM_ENGINE_VERSION is refused.
  *   - The upper 24 bits are a fingerprint of the structs and enums that cross the interface.
- *     A plug-in with another fingerprint is refused.
- *   - The lower 8 bits are the length of sim_engine in pointers. Members that a plug-in lacks
- *     are zero, and members that this program lacks are ignored.
+ *   - The lower 8 bits are the length of sim_engine in pointers.
  *
- * So a new member goes to the end of sim_engine, and a new constant to the end of its enum.
- * Neither is added to the lists below, because released plug-ins hold this fingerprint. */
+ * A new member goes to the end of sim_engine, where it changes that length, and a new constant
+ * to the end of its enum.  So neither needs a place in the lists below. */
 #ifndef SIM_ENGINE_LAYOUT_H
 #define SIM_ENGINE_LAYOUT_H
 

@@ -54,9 +54,6 @@ const sim_trait sim_traits[] = {
     {"own_encoding", SIM_TRAIT_PROCESS,
      .meaning = "`raw` has the bytes that the library itself would send, so a mixed cluster "
                 "judges its encoding."},
-    {"named_fields", SIM_TRAIT_PROCESS,
-     .meaning = "With `mixed`, messages are copied by the names of their fields. The package "
-                "goroutines declares this."},
 
     {"campaign", SIM_TRAIT_CAPABILITY, CALL(campaign), .meaning = "Start an election now."},
     {"step_down", SIM_TRAIT_CAPABILITY, CALL(step_down), .meaning = "Give up leadership."},

@@ -43,9 +43,6 @@ typedef struct sim_trait {
 
 extern const sim_trait sim_traits[];
 
-/* The `cannot` of an engine that has no such field, and so has not promised these. */
-#define SIM_CANNOT_BY_DEFAULT ((uint64_t)SIM_CAN_ANSWERS | SIM_CAN_STANDARD_MESSAGES)
-
 /* Whether an engine declares it by a word in `can`, and not by a key of its own. */
 static inline bool sim_trait_is_word(const sim_trait *trait)
 {

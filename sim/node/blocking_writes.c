@@ -51,7 +51,7 @@ void sim_review_disk_speed(const sim *t, sim_node *n)
 
 /* ---- unsaved entries --------------------------------------------------------------------- */
 
-/* The built-in core and older plug-ins do not clear the fields that an action does not use. */
+/* The built-in core does not clear the fields that an action does not use. */
 bool sim_is_unsaved(const sim *t, const sim_action *append)
 {
     return (t->engine->preempt || t->disk_kind.can_block) && append->total == SIM_UNSAVED;

@@ -9,7 +9,7 @@
 
 static const char greeting[] =
     "{\"protocol\":1,\"name\":\"broken\",\"version\":\"1\",\"processes\":\"one\",\"reset\":"
-    "true,"
+    "true,\"cannot\":[],"
     "\"can\":[\"applied\",\"answers\",\"watch_unknown\"],\"messages\":{"
     "\"RequestVote\":{\"last\":\"entry\"},\"RequestVoteReply\":{\"granted\":\"yesno\"},"
     "\"AppendEntries\":{\"prev\":\"entry\",\"commit\":\"number\",\"entries\":\"entries\"},"

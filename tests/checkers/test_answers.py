@@ -124,7 +124,7 @@ def test_each_attempt_of_a_session_is_judged_by_itself(t: Case) -> None:
 
 @pytest.mark.slow
 def test_a_forwarded_command_that_is_appended_twice_is_explained(t: Case) -> None:
-    sends = {"do": "send", "to": "n1", "type": "Forward", "term": 1}
+    sends = {"do": "send", "to": "n1", "type": "Forward", "term": 1, "after": "writes"}
     steps: list[Step] = [
         *LEADS,
         step("n2", sends, command='propose n2 "add 5"'),

@@ -116,6 +116,7 @@ def test_a_write_that_was_called_lost_and_takes_effect_is_wavetanks_own_fault(t)
 
 def test_a_library_may_still_hold_an_entry_of_a_message_that_it_has_received(t):
     message = {"do": "send", "to": "n2", "type": "RequestVote", "term": 1, "raw": "00"}
+    message["after"] = "writes"
     steps = [
         "cluster 2",
         "tolerant",

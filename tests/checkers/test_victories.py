@@ -19,7 +19,7 @@ LEADS = step("n1", role="leader", leader="n1")
 
 
 def send(kind, to, term, **values):
-    return {"do": "send", "type": kind, "to": to, "term": term, **values}
+    return {"do": "send", "type": kind, "to": to, "term": term, "after": "writes", **values}
 
 
 def campaigns(term):

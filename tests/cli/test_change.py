@@ -9,7 +9,7 @@ from harness import ROOT
 # One server that leads at once; what it says of the entry of the change comes with WRITTEN.
 PROGRAM_TEXT = """
 import json, sys
-GREETING = {"protocol": 1, "name": "alone", "version": "1", "members_count": "applied",
+GREETING = {"protocol": 1, "cannot": [], "name": "alone", "version": "1", "members_count": "applied",
             "can": ["change", "joint"], "messages": {"Hello": {"last": "entry"}}}
 LEADS = {"role": "leader", "term": 1, "vote": "n1", "leader": "n1", "do": [
     {"do": "save", "term": 1, "vote": "n1"},

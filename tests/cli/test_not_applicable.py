@@ -82,7 +82,7 @@ def test_a_program_hears_of_the_limits_that_it_keeps(t):
     t.write("keeps.py", """
 import json, sys
 for line in sys.stdin:
-    hello = {"protocol": 1, "name": "keeps", "version": "1", "messages": {"A": {}},
+    hello = {"protocol": 1, "cannot": [], "name": "keeps", "version": "1", "messages": {"A": {}},
              "can": ["batch_max", "log_max", "disruption_guard"]}
     print(json.dumps(hello if '"hello"' in line else {}), flush=True)
 """)

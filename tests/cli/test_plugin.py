@@ -113,8 +113,8 @@ def test_what_is_no_plug_in_is_told(t):
            "is no plug-in: it exports no wavetank_engine")
     refuse(build_plugin(t, "no_version", "wavetank_engine_version", "version"),
            "exports no wavetank_engine_version")
-    refuse(build_plugin(t, "old", "= SIM_ENGINE_VERSION", "= 0"), "another version of the interface",
-           "build it again")
+    refuse(build_plugin(t, "old", "= SIM_ENGINE_VERSION", "= 0"), "another version of Wavetank",
+           "rebuild it")
     refuse(build_plugin(t, "no_timer", "    .timer = timer,\n"), "its engine has no 'timer'")
     refuse(build_plugin(t, "no_types", "sizeof types / sizeof *types", "0"), "its engine has no 'types'")
     refuse(build_plugin(t, "misnamed", '"match"', '"id"'),

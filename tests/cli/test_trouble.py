@@ -13,7 +13,7 @@ from harness import PROGRAM, check
 
 # Three followers for ever; at the call `timer` comes the trouble.  A shell starts sooner than others.
 PROGRAM_TEXT = """
-greeting='{"protocol": 1, "name": "bad", "version": "1", "messages": {"Hello": {"last": "entry"}}}'
+greeting='{"protocol": 1, "cannot": [], "name": "bad", "version": "1", "messages": {"Hello": {"last": "entry"}}}'
 trouble() {
     echo "these were its last words" >&2
     %s
@@ -86,10 +86,10 @@ ANSWERS = {
         "gives n1 the entry 'x', which nobody has proposed",
     '{"do": [{"do": "append", "index": 1, "entries": [{"term": 1, "kind": "wish"}]}]}':
         "gives an entry of the kind 'wish'",
-    '{"do": [{"do": "send", "type": "Goodbye", "to": "n2"}]}':
+    '{"do": [{"do": "send", "type": "Goodbye", "to": "n2", "after": "writes"}]}':
         "sends a 'Goodbye', which its greeting does not name",
-    '{"do": [{"do": "send", "type": "Hello"}]}': "sends a Hello to nobody",
-    '{"do": [{"do": "send", "type": "Hello", "to": "n2", "last": "3"}]}':
+    '{"do": [{"do": "send", "type": "Hello", "after": "writes"}]}': "sends a Hello to nobody",
+    '{"do": [{"do": "send", "type": "Hello", "to": "n2", "last": "3", "after": "writes"}]}':
         "answered with '3' as 'last': an entry is INDEX@TERM",
     '{"do": [{"do": "send", "type": "Hello", "to": "n2", "after": "tea"}]}': "sends after 'tea'",
     '{"do": [{"do": "compact", "last": "1@1"}]}':
@@ -102,25 +102,26 @@ GREETINGS = {
     "[]": "answers with what is no object of JSON: []",
     "{}": "greets without 'protocol', which is 1",
     '{"protocol": 2}': "speaks version 2 of the protocol, this wavetank speaks 1",
-    '{"protocol": 1, "name": "two words"}': "greets without a 'name' of one word: 'two words'",
-    '{"protocol": 1, "name": "x"}': "greets without 'messages'",
-    '{"protocol": 1, "name": "x", "can": ["fly"]}': "greets with a word in 'can' that is unknown",
-    '{"protocol": 1, "name": "x", "processes": "two"}': "greets with 'two' as 'processes'",
-    '{"protocol": 1, "name": "x", "messages": {"A": {"a": "float"}}}':
+    '{"protocol": 1, "name": "x", "messages": {}}': "greets without 'cannot', as adapters for an older",
+    '{"protocol": 1, "cannot": [], "name": "two words"}': "greets without a 'name' of one word: 'two words'",
+    '{"protocol": 1, "cannot": [], "name": "x"}': "greets without 'messages'",
+    '{"protocol": 1, "cannot": [], "name": "x", "can": ["fly"]}': "greets with a word in 'can' that is unknown",
+    '{"protocol": 1, "cannot": [], "name": "x", "processes": "two"}': "greets with 'two' as 'processes'",
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": {"a": "float"}}}':
         "greets with a value 'a' of A that is of the kind 'float'",
-    '{"protocol": 1, "name": "x", "messages": {"A": {"to": "number"}}}':
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": {"to": "number"}}}':
         "greets with a value 'to' of A: that name has a meaning of its own",
-    '{"protocol": 1, "name": "x", "messages": {"A": {"all": "entries"}}}':
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": {"all": "entries"}}}':
         "greets with entries of A that follow on nothing",
-    '{"protocol": 1, "name": "x", "messages": {"A": {"p": "entry", "a": "entries", '
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": {"p": "entry", "a": "entries", '
     '"b": "entries"}}}':
         "greets with two lists of entries of A",
-    '{"protocol": 1, "name": "x", "messages": ["A"]}': "greets without 'messages'",
-    '{"protocol": 1, "name": "x", "messages": {"A": ["a"]}}':
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": ["A"]}': "greets without 'messages'",
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": ["a"]}}':
         "greets with values of A that are no object",
-    '{"protocol": 1, "name": "x", "messages": {"A": {"id": "number"}}}':
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": {"id": "number"}}}':
         "greets with a value 'id' of A: that name has a meaning of its own",
-    '{"protocol": 1, "name": "x", "messages": {"A": {"a\\"b": "number"}}}':
+    '{"protocol": 1, "cannot": [], "name": "x", "messages": {"A": {"a\\"b": "number"}}}':
         "greets with a value 'a\"b' of A: a name has letters, digits and _ alone",
 }
 
@@ -185,7 +186,8 @@ def test_a_wrong_answer_is_told_in_plain_words(t):
 
 
 def test_a_program_may_give_the_reason_of_a_refusal(t):
-    two_scenarios(t, answer('{"do": [{"do": "send", "to": "n2", "type": "Hello", "why": "a witness"}]}'))
+    send = '{"do": "send", "to": "n2", "type": "Hello", "after": "writes", "why": "a witness"}'
+    two_scenarios(t, answer(f'{{"do": [{send}]}}'))
     t.scenario("c.scenario", 'cluster 3\ntimeout n1\nexpect event send n1 why "a witness"\n')
     t.wavetank("run", "--engine", ENGINE, "c.scenario").expect(0, out="1 passed")
 

@@ -6,7 +6,7 @@ import json
 import sys
 
 GREETING = {"protocol": 1, "name": "calling", "version": "1", "can": ["calls", "campaign"],
-            "messages": {"Ask": {"number": "number"}, "Reply": {}}}
+            "cannot": [], "messages": {"Ask": {"number": "number"}, "Reply": {}}}
 numbers = {}
 
 
@@ -17,10 +17,11 @@ def actions(call):
     if what == "campaign":
         numbers[node] += 1
         part = {"number": numbers[node], "pipelined": "pipelined" in sys.argv}
-        yield {"do": "send", "to": "n2", "type": "Ask", "number": numbers[node], "call": part}
+        yield {"do": "send", "to": "n2", "type": "Ask", "number": numbers[node], "call": part,
+               "after": "writes"}
     if what == "receive" and call["type"] == "Ask":
         part = {"number": call["number"], "reply": True}
-        yield {"do": "send", "to": call["from"], "type": "Reply", "call": part}
+        yield {"do": "send", "to": call["from"], "type": "Reply", "call": part, "after": "writes"}
 
 
 for call in map(json.loads, sys.stdin):

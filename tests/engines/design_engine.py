@@ -18,6 +18,7 @@ GREETING = {
     "name": "designs",
     "reset": True,
     "can": ["read"] if "reads_time_out" in VARIANTS else [],
+    "cannot": [],
     "modes": ["ticks", "spare"],
     "settings": ["Ticks=on if modes=ticks"],
     "messages": {

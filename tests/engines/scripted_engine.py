@@ -17,6 +17,7 @@ GREETING = {
     "protocol": 1,
     "name": "scripted",
     "can": ["snapshot", "change"],
+    "cannot": ["standard_messages"],
     "messages": {"RequestVote": {}, "RequestVoteReply": {"granted": "yesno"}},
 }
 TAKE_AN_ANSWER = ("timer", "propose", "change", "transfer")

@@ -243,6 +243,7 @@ GREETING = {
     "reset": True,
     "synchronous_writes": True,
     "can": ["preempt"],
+    "cannot": [],
     "messages": {
         "RequestVote": {"last": "entry"},
         "RequestVoteReply": {"granted": "yesno"},

@@ -13,13 +13,13 @@ SYNCHRONOUS = {"synchronous_writes": True}
 
 
 def grant(term, to, name="RequestVoteReply"):
-    return {"do": "send", "to": to, "type": name, "term": term, "granted": True}
+    return {"do": "send", "to": to, "type": name, "term": term, "granted": True, "after": "writes"}
 
 
 @pytest.mark.slow
 @pytest.mark.long
 def test_a_save_that_the_same_write_replaces_is_no_vote(t):
-    ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": 2}
+    ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": 2, "after": "writes"}
     for actions in (
         [save(2, "n1"), save(2), save(2, "n3"), grant(2, "n3")],  # the term first
         [save(1, "n3"), save(2, "n3"), grant(2, "n3")],  # the vote first

@@ -59,9 +59,8 @@ def test_a_reply_with_another_name_is_the_adapters_mistake(t, name):
     run(t, steps, cannot=[]).expect(1, out=words, not_out="violated")
 
 
-@pytest.mark.parametrize("greeting", [{"cannot": ["standard_messages"]}, {}], ids=["off", "older"])
-def test_opaque_messages_are_legal(t, greeting):
-    run(t, UNMAPPED["vote"][0], **greeting).expect(0)
+def test_opaque_messages_are_legal(t):
+    run(t, UNMAPPED["vote"][0], cannot=["standard_messages"]).expect(0)
 
 
 def test_standard_replies_pass(t):
@@ -81,8 +80,8 @@ def test_the_votes_are_judged_although_their_request_has_another_name(t):
 
 @pytest.mark.parametrize(
     ("greeting", "code"),
-    [({"cannot": []}, 1), ({"cannot": [], "synchronous_writes": True}, 0), ({}, 0)],
-    ids=["required", "synchronous", "older"],
+    [({"cannot": []}, 1), ({"cannot": [], "synchronous_writes": True}, 0)],
+    ids=["required", "synchronous"],
 )
 def test_after_has_no_default(t, greeting, code):
     request = {"do": "send", "type": "RequestVote", "to": "n2", "term": 1}
@@ -92,8 +91,8 @@ def test_after_has_no_default(t, greeting, code):
 
 @pytest.mark.parametrize(
     ("greeting", "code"),
-    [({"cannot": []}, 1), ({"cannot": ["answers"]}, 0), ({}, 0)],
-    ids=["undeclared", "off", "older"],
+    [({"cannot": []}, 1), ({"cannot": ["answers"]}, 0)],
+    ids=["undeclared", "off"],
 )
 def test_the_success_of_a_write_needs_answers(t, greeting, code):
     steps = [

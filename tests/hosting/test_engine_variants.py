@@ -213,7 +213,7 @@ def test_check_tries_what_is_declared(t):
 def test_a_panic_under_faketime_is_shown_in_spite_of_long_stacks(t):
     writes = [b"panic: ", b"index out of range", b"\n", *[b"\tmain.go:1\n"] * 1000]
     t.write("panic", b"".join(b"\0\0PB" + struct.pack(">QI", 10, len(w)) + w for w in writes))
-    greeting = json.dumps({"protocol": 1, "name": "go", "messages": {"Ping": {}}})
+    greeting = json.dumps({"protocol": 1, "cannot": [], "name": "go", "messages": {"Ping": {}}})
     t.write("go.sh", f"read call; echo '{greeting}'; read call; cat panic >&2; exit 2\n")
     t.wavetank("run", "--engine", "sh go.sh", t.scenario("x.scenario", "cluster 1\n")).expect(
         1, out="panic: index out of range\n", not_out="is empty"

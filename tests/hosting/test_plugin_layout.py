@@ -1,4 +1,4 @@
-"""A plug-in with a longer sim_engine loads, and one with another struct layout is refused."""
+"""A plug-in with another layout of a struct is refused, and is told to be rebuilt."""
 
 import shutil
 import subprocess
@@ -24,12 +24,19 @@ def run_with_header(t, header, old, new):
 
 
 @pytest.mark.slow
-def test_the_interface_grows_at_its_end(t):
-    run_with_header(t, "sim/engine.h", "} sim_engine;",
-                    "void (*later)(void); } sim_engine;").expect(0, out="1 passed")
-    t.scenario("y.scenario", "cluster 3\nelect n1\ndemote n2\n")
-    t.wavetank("run", "--engine", "./x.so", "y.scenario").expect(
-        0, out="cannot make a voter a learner")
+def test_a_shorter_engine_is_refused_until_it_is_rebuilt(t):
+    t.wavetank("new", "--engine", "c", "mine").expect(0)
+    t.scenario("x.scenario", "cluster 3\nelect n1\n")
+    status = "void (*status)(void *self, char *text, size_t capacity);"
+    old_header = Path(ROOT, "sim/engine.h").read_text().replace(status, "")
+    t.write("old/sim/engine.h", old_header)
+    t.write("mine/mine.c", t.read("mine/mine.c").replace(".status = ", "// "))
+    make = ["make", "-s", "-C", t.path("mine")]
+    subprocess.run([*make, "CFLAGS=-I../old"], check=True)
+    refused = t.wavetank("run", "--engine", "mine/mine.so", "x.scenario")
+    refused.expect(2, err=["built for another version of Wavetank", "rebuild it", "make -B"])
+    subprocess.run([*make, "-B"], check=True)
+    t.wavetank("run", "--engine", "mine/mine.so", "x.scenario").expect(0, out="1 passed")
 
 
 @pytest.mark.slow
@@ -40,7 +47,8 @@ def test_another_layout_is_refused(t):
     changes += [("sim/types.h", "} sim_entry;", "uint64_t more; } sim_entry;"),
                 ("sim/types.h", "uint64_t index, term;", "uint64_t term, index;"),
                 ("sim/engine.h", "    SIM_DO_DISARM,", "SIM_DO_MORE, SIM_DO_DISARM,"),
-                ("sim/engine.h", "void (*start)", "void (*more)(void); void (*start)")]
+                ("sim/engine.h", "void (*start)", "void (*more)(void); void (*start)"),
+                ("sim/engine.h", "} sim_engine;", "void (*later)(void); } sim_engine;")]
     for change in changes:
-        run_with_header(t, *change).expect(2, err="another version of the interface",
+        run_with_header(t, *change).expect(2, err="another version of Wavetank",
                                            not_out="violated")

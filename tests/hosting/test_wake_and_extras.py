@@ -17,7 +17,7 @@ for line in sys.stdin:
     call = json.loads(line)
     now, answer = call.get("now"), {}
     if call["call"] == "hello":
-        answer = {"protocol": 1, "name": "waker", "messages": {"RequestVote": {}}}
+        answer = {"protocol": 1, "cannot": [], "name": "waker", "messages": {"RequestVote": {}}}
     elif call["call"] in ("start", "wake"):
         answer = {"do": [{"do": "wake", "at": NEXT}]}
     print(json.dumps(answer), flush=True)

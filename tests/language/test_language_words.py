@@ -90,7 +90,7 @@ def test_no_value_of_the_catalogue_gets_a_warning(t):
 
 
 @pytest.mark.slow
-def test_released_words_for_disk_events_keep_their_meaning(t):
+def test_the_words_of_old_traces_for_disk_events_are_mistakes(t):
     start = [
         "cluster 3",
         "preset elected n1",
@@ -101,9 +101,10 @@ def test_released_words_for_disk_events_keep_their_meaning(t):
         "release persisted n1",
         "release disk n2",
     ]
+    for word in ("notified", "held", "released"):
+        run(t, *start, f"expect event disk n1 op {word}").expect(0, not_err="warning")
     for word in ("told", "muted", "unmuted"):
-        run(t, *start, f"expect no event disk n1 op {word}").expect(1, not_err="warning")
-        run(t, *start, f"expect no event disk n2 op {word}").expect(0)
+        run(t, *start, f"expect no event disk n1 op {word}").expect(2, err=["is never", "notified"])
 
 
 def test_a_server_that_stays_behind_after_heal_suggests_a_heartbeat(t):

@@ -11,7 +11,8 @@ GREETING = {
 
 
 def sends(*types):
-    return step("n1", *({"do": "send", "to": "n2", "type": name, "commit": 7} for name in types))
+    send = {"do": "send", "to": "n2", "commit": 7, "after": "writes"}
+    return step("n1", *(send | {"type": name} for name in types))
 
 
 def passes(t, *steps):

@@ -235,6 +235,7 @@ def test_a_stopped_thread_compacts_the_log_when_it_goes_on(t):
 def test_what_leaves_a_preempted_node_is_judged_at_once(t):
     def grants(to):
         reply = {"do": "send", "to": to, "type": "RequestVoteReply", "term": 1, "granted": True}
+        reply["after"] = "writes"
         return {"term": 1, "vote": to, "do": [save(1, to), reply]}
 
     lines = ['preempt n1 at "a:1"', "timeout n1", "timeout n1"]

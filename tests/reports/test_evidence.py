@@ -203,7 +203,7 @@ OUTPUTS = {
 def test_a_crash_shows_the_frames_of_the_library(t, language):
     output, message, frames = OUTPUTS[language]
     t.write("output.txt", "INFO: all is well\n" * 30 + output + "\n")
-    greeting = json.dumps({"protocol": 1, "name": "x", "messages": {"M": {}}})
+    greeting = json.dumps({"protocol": 1, "cannot": [], "name": "x", "messages": {"M": {}}})
     t.write("engine.sh", f"read x; echo '{greeting}'; read x && cat output.txt >&2; exit 2\n")
     scenario = t.scenario("a.scenario", "cluster 1\nsettle\n")
     done = t.wavetank("run", "--engine", "sh engine.sh", scenario)

@@ -41,7 +41,7 @@ import json, os, sys
 for call in map(json.loads, sys.stdin):
     if call["call"] == "timer":
         sys.exit("ValueError: no room in " + os.environ["WHERE"])
-    hello = {"protocol": 1, "name": "full", "messages": {"Ask": {}}}
+    hello = {"protocol": 1, "cannot": [], "name": "full", "messages": {"Ask": {}}}
     print(json.dumps(hello if call["call"] == "hello"
                      else {"do": [{"do": "timer", "timer": "election"}]}), flush=True)
 """

@@ -25,14 +25,15 @@ TIMER = {"do": "timer", "timer": "election"}
 for call in map(json.loads, sys.stdin):
     answer = {}
     if call["call"] == "hello":
-        answer = {"protocol": 1, "name": "silent", "messages": {"RequestVote": {"last": "entry"}}}
+        answer = {"protocol": 1, "cannot": [], "name": "silent", "messages": {"RequestVote": {"last": "entry"}}}
     elif call["call"] == "start":
         answer = {"term": call["disk"]["term"], "vote": call["disk"]["vote"], "do": [TIMER]}
     elif call["call"] == "receive" and sys.argv[1]:
         answer = {"ignored": sys.argv[1]}
     elif call["call"] == "timer" and call["node"] == "n2":
         term += 1
-        ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": term, "last": "1@1"}
+        ask = {"do": "send", "to": "n1", "type": "RequestVote", "term": term, "last": "1@1",
+               "after": "writes"}
         answer = {"role": "candidate", "term": term, "vote": "n2",
                   "do": [{"do": "save", "term": term, "vote": "n2"}, ask, TIMER]}
     print(json.dumps(answer), flush=True)

@@ -18,22 +18,6 @@ def builds(t: Case, new: dict, old: dict) -> list[str]:
     return options
 
 
-@pytest.mark.parametrize("build", ["new", "old"])
-def test_the_package_goroutines_needs_named_fields_in_both_builds(t: Case, build: str) -> None:
-    t.scenario("x.scenario", "cluster 2\noption n2 build old\n")
-    package = {"can": ["calls"], "stopping_points": ["lock"]}
-    greetings = dict.fromkeys(("new", "old"), package | {"named_fields": True})
-    t.wavetank("run", *builds(t, **greetings), "x.scenario").expect(0)
-    result = t.wavetank("run", *builds(t, **greetings | {build: package}), "x.scenario")
-    result.expect(2, err=f"the package goroutines of the {build} build lacks 'named_fields'")
-
-
-@pytest.mark.parametrize("greeting", [{"can": ["calls"]}, {"stopping_points": ["lock"]}])
-def test_other_programs_need_no_named_fields(t: Case, greeting: dict) -> None:
-    t.scenario("x.scenario", "cluster 2\noption n2 build old\n")
-    t.wavetank("run", *builds(t, greeting, greeting), "x.scenario").expect(0)
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize(("new", "old"), [(True, True), (True, False), (False, True)])
 def test_the_encoding_is_judged_only_if_both_send_their_own(t: Case, new: bool, old: bool) -> None:

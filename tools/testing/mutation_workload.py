@@ -44,7 +44,7 @@ PROBES = (
 )
 # An engine that prints its argument and ends at the first election timeout.
 DYING_ENGINE = """while read -r line; do case $line in
-*'"hello"'*) echo '{"protocol": 1, "name": "dying", "messages": {}, "can": []}' ;;
+*'"hello"'*) echo '{"protocol": 1, "cannot": [], "name": "dying", "messages": {}, "can": []}' ;;
 *'"start"'*) echo '{"do": [{"do": "timer", "timer": "election"}], "role": "follower", "term": 0}' ;;
 *'"timer"'*) cat "$1" >&2; exit 1 ;;
 *) echo '{"do": []}' ;;

@@ -13,14 +13,16 @@ extern const scenario_command_info lang_node_conditions[], lang_cluster_conditio
     lang_measure_conditions[];
 
 /* comparisons.c */
-bool lang_parse_bound(lang_parser *p, lang_predicate *out); /* [at least|most], or a sign */
-bool lang_parse_value(lang_parser *p, lang_predicate *out); /* the same, and a number */
+[[nodiscard]] bool lang_parse_bound(lang_parser *p,
+                                    lang_predicate *out); /* [at least|most], or a sign */
+[[nodiscard]] bool lang_parse_value(lang_parser *p,
+                                    lang_predicate *out); /* the same, and a number */
 bool lang_number_is(const lang_predicate *t, uint64_t actual);
 /* As these two, but a number of a node may stand for the literal one. */
-bool lang_parse_operand(lang_parser *p, lang_predicate *out);
+[[nodiscard]] bool lang_parse_operand(lang_parser *p, lang_predicate *out);
 bool lang_operand_is(const lang_run *r, const lang_predicate *t, uint64_t actual);
 /* What follows the name of a condition on a node, and whether it holds. */
-bool lang_parse_predicate(lang_parser *p, lang_predicate *out);
+[[nodiscard]] bool lang_parse_predicate(lang_parser *p, lang_predicate *out);
 bool lang_predicate_holds(lang_run *r, const lang_predicate *t, sim_id node);
 /* Whether it asks for a value that a crash has taken from this node, or from the other one. */
 bool lang_lacks_value(const lang_run *r, const lang_predicate *t, sim_id node);
@@ -82,9 +84,9 @@ const lang_parts *lang_deciding_parts(lang_run *r, const lang_condition *c, lang
 /* Adds a part, unless there is no room.  A number other than 0 stands for `wanted`. */
 void lang_add_part(lang_parts *parts, sim_condition_part part, uint64_t number);
 
-/* Translates `FIELD VALUE` of `expect event` into the fields to match, and returns their
- * number. Reports a mistake if the field cannot have the value. */
-uint32_t lang_event_field(lang_parser *p, sim_event_kind kind, const char *field,
-                          const lang_token *value, sim_forged_field out[2]);
+/* For `FIELD VALUE` of `expect event`.  Reports a mistake if the field cannot have the value.
+ */
+void lang_check_event_field(lang_parser *p, sim_event_kind kind, const char *field,
+                            const lang_token *value);
 
 #endif

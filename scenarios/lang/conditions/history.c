@@ -257,7 +257,7 @@ static bool value_is_valid(lang_parser *p, sim_event_kind kind, const char *fiel
 
 static bool parse_event_fields(lang_parser *p, lang_match *m)
 {
-    sim_forged_field fields[FIELDS_MAX + 1];
+    sim_forged_field fields[FIELDS_MAX];
     const char *names[FIELD_NAMES_MAX];
     field_names(p, m->kind, names);
     const lang_token *first = lang_peek(p);
@@ -285,7 +285,8 @@ static bool parse_event_fields(lang_parser *p, lang_match *m)
         }
         if (!value || !value_is_valid(p, m->kind, t->text, value))
             return false;
-        m->fields_n += lang_event_field(p, m->kind, t->text, value, fields + m->fields_n);
+        lang_check_event_field(p, m->kind, t->text, value);
+        fields[m->fields_n++] = (sim_forged_field){t->text, value->text};
     }
     sim_forged_field *kept = sim_arena_take(p->arena, (m->fields_n + 1) * sizeof *kept);
     memcpy(kept, fields, m->fields_n * sizeof *kept);

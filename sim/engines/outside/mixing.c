@@ -97,19 +97,6 @@ static bool check_tables(const sim_engine *new_build, const sim_engine *old_buil
     return true;
 }
 
-/* Up to release 0.8.0, the package goroutines would misread the other build's messages. */
-static bool check_binding(const sim_engine *engine, sim_build build, sim_error *error)
-{
-    const outside_program *p = (const outside_program *)engine;
-    /* That package is recognized by these two declarations. */
-    const bool uses_goroutines = p->stopping_points && engine->call_failed;
-    return !uses_goroutines || p->has_named_fields ||
-           outside_fail(error,
-                        "update its binding with 'wavetank new --upgrade', and build it again",
-                        "the package goroutines of the %s build lacks 'named_fields'",
-                        sim_build_names[build]);
-}
-
 static bool check_kinds(const sim_engine *new_build, const sim_engine *old_build,
                         sim_error *error)
 {
@@ -122,10 +109,7 @@ static bool check_kinds(const sim_engine *new_build, const sim_engine *old_build
         return outside_fail(error, "build both in the same way",
                             "the %s build is a plug-in in C, and the other speaks the protocol",
                             outside_is_process(new_build) ? "old" : "new");
-    if (!outside_is_process(new_build))
-        return check_tables(new_build, old_build, error);
-    return check_binding(new_build, SIM_BUILD_NEW, error) &&
-           check_binding(old_build, SIM_BUILD_OLD, error);
+    return outside_is_process(new_build) || check_tables(new_build, old_build, error);
 }
 
 static void note_difference(bool differs, const char *name, const char *how, sim_text *out)

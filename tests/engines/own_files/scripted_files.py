@@ -7,8 +7,6 @@ The file has `steps`, one piece of Python for each election timeout of the run, 
 sync(), wait() and ping(). Each `start` and `written` is added to the file `seen` beside it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys
@@ -17,7 +15,7 @@ from typing import Any
 
 SCRIPT = Path(sys.argv[1]).resolve()
 PLAN = json.loads(SCRIPT.read_text("utf-8"))
-GREETING = {"protocol": 1, "name": "scripted", "version": "1", "messages": {"Ping": {}},
+GREETING = {"protocol": 1, "cannot": [], "name": "scripted", "version": "1", "messages": {"Ping": {}},
             "can": ["own_files", "syncs"], **PLAN.get("greeting", {})}
 actions: list[dict[str, Any]] = []
 folders: dict[str, str] = {}

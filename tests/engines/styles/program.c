@@ -80,6 +80,10 @@ static void greet(void)
     put_yes(out, "stores_leader_as_vote", style_has(set, LEADER_AS_VOTE));
     put_message_types(out, set);
     put_capabilities(set);
+    sim_text_put(out, "\"cannot\":[");
+    if (style_has(set, OPAQUE_MESSAGES))
+        put_text(out, NULL, "standard_messages");
+    put_end(out, ']');
     sim_text_put(out, "\"sometimes\":[");
     for (const char *const *name = style_names(PROGRAM); *name; name++)
         put_text(out, NULL, *name);
@@ -147,7 +151,7 @@ static void put_send(node *n, const action *a)
         put_text(out, "after", "nothing");
     else if (m->body.kind == RAFT_MSG_REQUEST_VOTE_REPLY && server_uses(s, AFTER_SAVE))
         put_text(out, "after", "save");
-    else if (!server_uses(s, SPARSE))
+    else
         put_text(out, "after", "writes");
     if (a->effect.as.send.why && !server_uses(s, SPARSE))
         put_text(out, "why", a->effect.as.send.why);

@@ -105,7 +105,7 @@ func Run[L Library](about wavetank.About, start func(*Node) L, options ...Option
 		about.Unrepeatable = true
 		about.Settings = append(slices.Clip(about.Settings), "Repeatable=no ("+why+")")
 	}
-	about.Messages, about.SynchronousWrites, about.NamedFields = messageTypes, true, true
+	about.Messages, about.SynchronousWrites = messageTypes, true
 	for _, word := range []string{"applied", "calls"} {
 		if !slices.Contains(about.Can, word) {
 			about.Can = append(slices.Clip(about.Can), word)

@@ -229,15 +229,6 @@ public final class About {
         return this;
     }
 
-    /**
-     * With {@code mixed}, messages are copied by the names of their fields. The package goroutines
-     * declares this.
-     */
-    public About namedFields() {
-        fields.put("named_fields", true);
-        return this;
-    }
-
     // generated:end
 
     Map<String, Object> greeting() {
