@@ -12,8 +12,8 @@
 
 void sim_membership_put(const sim_membership *m, const char *const *names, sim_text *out);
 /* False: not of that form, or a name that no node has. */
-bool sim_membership_parse(const char *s, size_t len, const char *const *names,
-                          sim_membership *out);
+[[nodiscard]] bool sim_membership_parse(const char *s, size_t len, const char *const *names,
+                                        sim_membership *out);
 static inline sim_set sim_members_of(const sim_membership *m)
 {
     return m->voters | m->outgoing | m->learners;

@@ -51,7 +51,7 @@ static inline void sim_files_end(sim_files *f)
 /* Reports a sync of the open file or folder `fd`, in place of the real one, and returns as
  * fsync() does.  Later messages wait until the simulated disk has done it.  It fails only in an
  * engine with storage_errors(). */
-static inline int sim_files_sync(sim_files *f, int fd)
+[[nodiscard]] static inline int sim_files_sync(sim_files *f, int fd)
 {
     if (!f->details.folder)
         return 0;

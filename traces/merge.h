@@ -29,6 +29,7 @@ typedef struct merge_result {
     volatile int percent; /* of the work, while it goes on */
 } merge_result;
 
-bool trace_merge(const merge_file *files, uint32_t n, trace_sink out, merge_result *result);
+[[nodiscard]] bool trace_merge(const merge_file *files, uint32_t n, trace_sink out,
+                               merge_result *result);
 
 #endif

@@ -26,7 +26,9 @@ typedef struct trace_out {
 
 trace_out *trace_out_new(trace_sink sink);
 void trace_out_free(trace_out *o); /* without a flush; NULL is fine */
-bool trace_out_flush(trace_out *o);
+[[nodiscard]] bool trace_out_flush(trace_out *o);
+/* Flushes and frees one whose sink is a trace_text_sink(), which cannot fail. */
+void trace_out_close_text(trace_out *o);
 
 /* Room for len more bytes at once; len <= TRACE_OUT_BYTES. */
 void trace_out_room(trace_out *o, size_t len);

@@ -116,16 +116,17 @@ const lang_token *lang_take(lang_parser *p); /* NULL at the end */
 /* The next word, which must be there; what: "a node". */
 const lang_token *lang_need(lang_parser *p, const char *what);
 bool lang_need_word(lang_parser *p, const char *word);
-bool lang_parse_done(lang_parser *p);
+[[nodiscard]] bool lang_parse_done(lang_parser *p);
 bool lang_is_word(const lang_token *t, const char *word);
 bool lang_is_name(const char *s, size_t len); /* letters, digits, _ and -, no digit first */
 bool lang_is_in(const char *const *list, uint32_t n, const char *name);
 bool lang_all_digits(const lang_token *t);
 
-bool lang_parse_text(lang_parser *p, const char *what, const char **text, size_t *len);
-bool lang_parse_number(lang_parser *p, const char *what, uint64_t low, uint64_t high,
-                       uint64_t *out);
-bool lang_parse_us(lang_parser *p, const char *what, sim_us *out);
+[[nodiscard]] bool lang_parse_text(lang_parser *p, const char *what, const char **text,
+                                   size_t *len);
+[[nodiscard]] bool lang_parse_number(lang_parser *p, const char *what, uint64_t low,
+                                     uint64_t high, uint64_t *out);
+[[nodiscard]] bool lang_parse_us(lang_parser *p, const char *what, sim_us *out);
 
 /* ---- parts (roles.h) ---------------------------------------------------------------- */
 
@@ -157,23 +158,28 @@ bool lang_looks_like_node(const lang_token *t);         /* n7 */
 /* Whether an earlier `request` has this client, and no node or group has its name. */
 bool lang_is_client(const lang_parser *p, const lang_token *t);
 bool lang_no_node(lang_parser *p, const lang_token *t); /* reports it; false */
-bool lang_parse_node_name(lang_parser *p, sim_id *out); /* a name */
-bool lang_parse_node(lang_parser *p, lang_nodes *out);  /* a name, or `leader` */
-bool lang_parse_nodes(lang_parser *p, lang_nodes *out); /* one or more, and words */
+[[nodiscard]] bool lang_parse_node_name(lang_parser *p, sim_id *out); /* a name */
+[[nodiscard]] bool lang_parse_node(lang_parser *p, lang_nodes *out);  /* a name, or `leader` */
+[[nodiscard]] bool lang_parse_nodes(lang_parser *p,
+                                    lang_nodes *out); /* one or more, and words */
 /* If the next word is a site, takes it and returns its first node; else 0. */
 sim_id lang_take_site(lang_parser *p);
-bool lang_parse_asked(lang_parser *p, lang_nodes *out);   /* NODE, as the part ASKED */
-bool lang_parse_targets(lang_parser *p, lang_nodes *out); /* NODES, as the part TARGET */
+[[nodiscard]] bool lang_parse_asked(lang_parser *p,
+                                    lang_nodes *out); /* NODE, as the part ASKED */
+[[nodiscard]] bool lang_parse_targets(lang_parser *p,
+                                      lang_nodes *out); /* NODES, as the part TARGET */
 /* The same in front of a condition: `leader` after the first is a role. */
-bool lang_parse_subjects(lang_parser *p, lang_nodes *out);
+[[nodiscard]] bool lang_parse_subjects(lang_parser *p, lang_nodes *out);
 /* `A -> B` or, when both is not NULL, `A <-> B`, each several nodes. */
-bool lang_parse_link(lang_parser *p, lang_nodes *from, lang_nodes *to, bool *both);
+[[nodiscard]] bool lang_parse_link(lang_parser *p, lang_nodes *from, lang_nodes *to,
+                                   bool *both);
 /* The targets, or the node that is asked, and nothing after them. */
-bool lang_parse_several(lang_parser *p, lang_args *out);
-bool lang_parse_one(lang_parser *p, lang_args *out);
+[[nodiscard]] bool lang_parse_several(lang_parser *p, lang_args *out);
+[[nodiscard]] bool lang_parse_one(lang_parser *p, lang_args *out);
 bool lang_done_with_nodes(lang_parser *p); /* nothing follows the nodes */
 /* The last word, which may be left out; with it this is done to each of the nodes. */
-bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each, lang_args *out);
+[[nodiscard]] bool lang_parse_last_word(lang_parser *p, const char *word, lang_node_fn *each,
+                                        lang_args *out);
 uint32_t lang_type_of(const lang_parser *p, const lang_token *t); /* 0: no type of message */
 bool lang_is_nodes(const lang_parser *p, const lang_token *t);    /* a node, a name or a word */
 bool lang_is_one(const lang_parser *p, lang_nodes nodes);         /* it never means several */
@@ -208,20 +214,20 @@ void lang_combination_finish(lang_parser *p); /* the requested combination exist
 /* ---- match.c: messages ------------------------------------------------------------- */
 
 /* `[A -> B] [TYPE] [#ID]`.  any: nothing at all is fine. */
-bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out);
+[[nodiscard]] bool lang_parse_filter(lang_parser *p, bool any, lang_filter *out);
 /* The same with several nodes on each side. */
-bool lang_parse_wide_filter(lang_parser *p, lang_filter *out);
+[[nodiscard]] bool lang_parse_wide_filter(lang_parser *p, lang_filter *out);
 /* The same in a condition. */
-bool lang_parse_links_filter(lang_parser *p, bool any, lang_filter *out);
+[[nodiscard]] bool lang_parse_links_filter(lang_parser *p, bool any, lang_filter *out);
 /* Its end: `[TYPE] [#ID]`. */
-bool lang_parse_type_and_id(lang_parser *p, lang_filter *out);
-bool lang_parse_type(lang_parser *p, uint32_t *out);
+[[nodiscard]] bool lang_parse_type_and_id(lang_parser *p, lang_filter *out);
+[[nodiscard]] bool lang_parse_type(lang_parser *p, uint32_t *out);
 /* `field value …` of a message, up to the end; checked with the engine's forge. */
-bool lang_parse_fields(lang_parser *p, uint32_t type, const sim_forged_field **out,
-                       uint32_t *n);
+[[nodiscard]] bool lang_parse_fields(lang_parser *p, uint32_t type,
+                                     const sim_forged_field **out, uint32_t *n);
 
 /* The same behind the type in a command's filter, which gets them as its content. */
-bool lang_parse_content(lang_parser *p, lang_filter *filter);
+[[nodiscard]] bool lang_parse_content(lang_parser *p, lang_filter *filter);
 
 /* The place among the names of requests; made when it is new. */
 uint32_t lang_request_named(lang_parser *p, const char *name);
@@ -253,6 +259,6 @@ bool lang_is_definable(const char *word);
 const lang_load *lang_load_named(const scenario *s, const char *name); /* or NULL */
 bool lang_need_load(lang_parser *p, const lang_token *t); /* an earlier line has that name */
 /* `[at NODE] [as NAME]`, in either order, to the end of the line; at NULL: only `as`. */
-bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at);
+[[nodiscard]] bool lang_parse_at_as(lang_parser *p, lang_args *out, const char *at);
 
 #endif

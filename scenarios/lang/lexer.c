@@ -8,6 +8,7 @@
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -498,7 +499,8 @@ static void decode(lang_parser *p, scenario_file *f)
     } else if (has_lone_cr(f->text, f->len)) {
         sim_text text = {0};
         sim_text_add(&text, f->text, f->len);
-        sim_text_decode(&text, &error);
+        const bool is_decoded = sim_text_decode(&text, &error);
+        assert(is_decoded && "only a foreign text fails");
         f->len = text.len;
         f->text = sim_arena_keep(p->arena, &text);
     }

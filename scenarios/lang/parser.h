@@ -7,7 +7,7 @@
 lang_parser *lang_parser_new(const char *path, const char *text, size_t len,
                              scenario_diagnostics *diags);
 /* Parses a combination of the text, frees the parser, and returns its scenario. */
-scenario *lang_parse_all(lang_parser *p, const char *combination);
+[[nodiscard]] scenario *lang_parse_all(lang_parser *p, const char *combination);
 /* The line at hand, its variables in place. */
 void lang_parse_line(lang_parser *p);
 /* Whether there is room for so many more steps; else that is reported. */

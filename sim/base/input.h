@@ -34,7 +34,7 @@ bool sim_text_is_foreign(const char *bytes, size_t len, sim_decode_error *error)
 
 /* Gives a file in UTF-8, in place, "\n" line ends and no byte order mark.  It reads LF, CRLF
  * and CR.  False: it is foreign, and unchanged.  For UTF-16, see traces/import/utf16.h. */
-bool sim_text_decode(sim_text *text, sim_decode_error *error);
+[[nodiscard]] bool sim_text_decode(sim_text *text, sim_decode_error *error);
 
 /* False if sim_text_decode() would succeed and change nothing, so a caller needs no copy. */
 bool sim_text_needs_decoding(const char *bytes, size_t len);

@@ -54,12 +54,13 @@ static inline bool sim_json_same(const char *a, const char *b)
 }
 
 /* Writes into the line, which must have a NUL behind it and live as long as the values. */
-const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena);
+[[nodiscard]] const sim_json *sim_json_read(char *line, size_t len, sim_arena *arena);
 /* The same, but a string that is no member's name may have \u0000, so only `n` is its length.
  */
-const sim_json *sim_json_read_with_nul(char *line, size_t len, sim_arena *arena);
+[[nodiscard]] const sim_json *sim_json_read_with_nul(char *line, size_t len, sim_arena *arena);
 /* The same as sim_json_read(), but a number is the SIM_JSON_TEXT that it is written as. */
-const sim_json *sim_json_read_numbers_as_text(char *line, size_t len, sim_arena *arena);
+[[nodiscard]] const sim_json *sim_json_read_numbers_as_text(char *line, size_t len,
+                                                            sim_arena *arena);
 
 /* Names that begin alike have the same bit.  For a literal, the compiler works it out. */
 static inline uint64_t sim_json_name_bit(const char *name)

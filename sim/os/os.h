@@ -47,10 +47,10 @@ int os_child_end(os_child *child);
 void *os_shared_memory(size_t bytes);
 
 /* Opens an empty file without a name, closed on exec.  Returns -1 and sets errno on failure. */
-int os_scratch_file(void);
+[[nodiscard]] int os_scratch_file(void);
 
 /* Like pipe(), with both ends closed on exec.  Returns false and sets errno on failure. */
-bool os_pipe(int ends[2]);
+[[nodiscard]] bool os_pipe(int ends[2]);
 
 /* Closes the descriptor `first` and all higher ones. */
 void os_close_from(int first);

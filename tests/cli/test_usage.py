@@ -184,6 +184,15 @@ def test_only_pages_in_a_folder_of_features_are_checked_as_features(t):
     t.wavetank("check", "--features", "others", "others").expect(2, err="others/a/bad.md:1:")
 
 
+def test_a_relative_folder_of_features_needs_the_current_folder(t):
+    bad = t.write("others/a/bad.md", "")
+    gone = t.path("gone")
+    os.mkdir(gone)
+    result = t.wavetank("check", "--features", "../others", t.path(bad), cwd=gone,
+                        limits=lambda: os.rmdir(gone))
+    result.expect(4, err="cannot find the current folder")
+
+
 @pytest.mark.slow
 def test_the_folder_of_features_is_found(t):
     t.write("features/a/only.md", "The only one\ncite: Raft thesis 3\n\nIt happens.\n")

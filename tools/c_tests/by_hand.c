@@ -173,7 +173,9 @@ static wavetank_result finish(recording *r, const char *message)
     run_why(&ran.outcome, &why);
     ran.trace->footer.result = run_ending_name(run_ending_of(&ran.outcome));
     ran.trace->footer.why = why.at;
-    trace_writer_finish(r->writer, ran.trace->footer.result, why.at, digest);
+    const bool is_whole =
+        trace_writer_finish(r->writer, ran.trace->footer.result, why.at, digest);
+    assert(is_whole && "its sink is a text");
     const bool has_failed = result.verdict == WAVETANK_FAILED;
     if (r->kept_trace)
         sim_text_put(&path, r->kept_trace);

@@ -44,7 +44,8 @@ const char *c_test_program(void);
 /* Appends a path for a trace that no other test of this program has used. */
 void c_test_trace_path(const char *name, sim_text *out);
 /* Returns false, and appends the reason to the report, if the trace cannot be written. */
-bool c_test_write_trace(const char *path, const sim_text *bytes, sim_text *report);
+[[nodiscard]] bool c_test_write_trace(const char *path, const sim_text *bytes,
+                                      sim_text *report);
 /* Appends the report of a failed run.  `trace_path` is NULL if there is no trace.  A run
  * without a scenario gets the full report, because no `run --verbose` can show that. */
 void c_test_report(const run *ran, const char *trace_path, sim_text *out);

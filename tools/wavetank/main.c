@@ -59,7 +59,8 @@ static void end_after_fault(const char *words, int signal)
                                  signal == SIGABRT ? "aborted" : "crashed", ": ", words, "\n"};
     unfinished_abandon();
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
-        cmd_write(STDERR_FILENO, parts[i], strlen(parts[i]));
+        if (!cmd_write(STDERR_FILENO, parts[i], strlen(parts[i])))
+            break;
     _exit(CMD_SYSTEM);
 }
 

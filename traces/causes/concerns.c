@@ -411,8 +411,9 @@ static void add_part(finder *f, const trace_part *part)
     const uint32_t field = trace_field_asked(part);
     const sim_id id = node_named(f, part->about);
     const bool is_unwanted = part->found == TRACE_FOUND_HOLDS; /* by `not` or `never` */
-    uint64_t wanted = 0;
-    sim_parse_u64(part->wanted, strlen(part->wanted), &wanted);
+    uint64_t wanted;
+    if (!sim_parse_u64(part->wanted, strlen(part->wanted), &wanted))
+        wanted = 0; /* it wants no number, but for example a role */
 
     if (part->wish == TRACE_WANTS_EQUAL) { /* each node waits for the leader's log */
         if (is_unwanted)

@@ -41,8 +41,8 @@ excerpt *markup_start(const trace *t, trace_picture_options options);
 /* Writes the section that diagram_next() has built. */
 typedef void markup_writer(excerpt *s, sim_text *out);
 /* One file for each section that the options select. They may be NULL. */
-bool markup_export(const trace *t, markup_writer *write, const trace_picture_options *options,
-                   trace_files files);
+[[nodiscard]] bool markup_export(const trace *t, markup_writer *write,
+                                 const trace_picture_options *options, trace_files files);
 /* Appends the whole run as one diagram, or its story if that is too long (picture.h).  False if
  * there is nothing to draw. */
 bool markup_whole_run(const trace *t, markup_writer *write,

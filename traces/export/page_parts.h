@@ -54,6 +54,7 @@ void page_outage_length(const trace_outage *outage, sim_text *out);
 
 /* The JSON object for "outage=N", "events=FIRST-LAST" or "request=SEQ".  If the trace has no
  * such part, its only other member beside "what" is "problem". */
-bool trace_export_selection(const trace *t, const char *what, uint32_t width, trace_sink sink);
+[[nodiscard]] bool trace_export_selection(const trace *t, const char *what, uint32_t width,
+                                          trace_sink sink);
 
 #endif

@@ -155,6 +155,5 @@ event_writer event_writer_open(log_import *import, sim_set voters)
 void event_writer_close(event_writer *w)
 {
     trace_out_put(w->out, "}\n");
-    trace_out_flush(w->out);
-    trace_out_free(w->out);
+    trace_out_close_text(w->out);
 }

@@ -236,6 +236,6 @@ void log_doubt_clocks(log_import *import, log_facts cluster);
 /* log_causes.c: the order between servers. */
 void log_order_cluster(log_import *import, log_facts cluster);
 /* log_recording.c: the recording. */
-bool log_write_recording(log_import *import);
+[[nodiscard]] bool log_write_recording(log_import *import);
 
 #endif

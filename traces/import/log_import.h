@@ -154,7 +154,7 @@ typedef struct log_import log_import;
 
 log_import *log_import_new(const log_options *options);
 /* Reads one log to its end, and keeps only its facts. False: refused, see the result. */
-bool log_import_read(log_import *import, const char *name, log_source source);
+[[nodiscard]] bool log_import_read(log_import *import, const char *name, log_source source);
 /* Adds a sentence to the result's warnings. */
 void log_warn(log_import *import, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -162,7 +162,7 @@ void log_warn(log_import *import, const char *format, ...)
 bool log_refuse(log_import *import, const char *hint, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Makes the recording. False: refused, see the result. */
-bool log_import_finish(log_import *import);
+[[nodiscard]] bool log_import_finish(log_import *import);
 /* Adds these lines to the header of the finished recording. Each ends with a newline. */
 void log_import_record_answer(log_import *import, const char *lines);
 /* What is added to the server's clock for a line with this stamp. */

@@ -182,8 +182,7 @@ void log_import_record_answer(log_import *import, const char *lines)
         trace_out_json(json, line, (size_t)(end - line));
     }
     trace_out_char(json, ']');
-    trace_out_flush(json);
-    trace_out_free(json);
+    trace_out_close_text(json);
     /* Makes room, and inserts the field before the header's closing brace. */
     sim_text_add(recording, field.at, field.len);
     memmove(recording->at + place + field.len, recording->at + place, rest);

@@ -39,9 +39,9 @@ bool log_stamp_is_leap_day(log_stamp stamp);
 /* The stamp without the parts that this form does not have. */
 log_stamp log_stamp_reduce(log_stamp stamp, uint8_t form);
 /* Reads "Z", "UTC", "+02", "+0200" or "+02:00". */
-bool log_zone_read(log_span text, int16_t *minutes);
+[[nodiscard]] bool log_zone_read(log_span text, int16_t *minutes);
 /* Reads a date, a time of day or both, as a person types them. Missing digits make the first
  * microsecond of that day, minute or second, or the last one. */
-bool log_stamp_read(const char *text, bool last, log_stamp *out);
+[[nodiscard]] bool log_stamp_read(const char *text, bool last, log_stamp *out);
 
 #endif

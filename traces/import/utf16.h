@@ -12,10 +12,10 @@ const char *utf16_encoding(const char *bytes, size_t len);
 /* Appends a piece of a file to `out` as UTF-8.  An incomplete last character is moved to the
  * start of `bytes`, and *len becomes its size.  If the piece `is_last`, that is an error.  The
  * error's line is counted in `out`. */
-bool utf16_convert(const char *encoding, char *bytes, size_t *len, bool is_last, sim_text *out,
-                   sim_decode_error *error);
+[[nodiscard]] bool utf16_convert(const char *encoding, char *bytes, size_t *len, bool is_last,
+                                 sim_text *out, sim_decode_error *error);
 
 /* sim_text_decode() for a whole file in UTF-8 or UTF-16. */
-bool utf16_decode(sim_text *text, sim_decode_error *error);
+[[nodiscard]] bool utf16_decode(sim_text *text, sim_decode_error *error);
 
 #endif

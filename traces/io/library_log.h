@@ -36,7 +36,7 @@ sim_observer trace_library_log_clock(trace_library_log *log);
 trace_sink trace_library_log_sink(trace_library_log *log);
 /* Writes the remaining lines, and adds the text to `recorded`, which has all events or is NULL.
  * False: the file has failed. */
-bool trace_library_log_finish(trace_library_log *log, trace *recorded);
+[[nodiscard]] bool trace_library_log_finish(trace_library_log *log, trace *recorded);
 void trace_library_log_free(trace_library_log *log); /* NULL is fine */
 
 #endif

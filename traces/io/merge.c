@@ -123,9 +123,8 @@ static bool end_line(merge *m, const char *end)
 {
     const trace_error *warning = &m->reader->t->warning;
     trace_out_put(m->o, end);
-    trace_out_flush(m->o);
     m->reader->line--;
-    if (!trace_reader_feed(m->reader, m->text.at, m->text.len))
+    if (!trace_out_flush(m->o) || !trace_reader_feed(m->reader, m->text.at, m->text.len))
         return false;
     if (strcmp(warning->text, m->result->warning.text) != 0) {
         m->result->warning = *warning;

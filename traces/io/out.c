@@ -67,6 +67,13 @@ bool trace_out_flush(trace_out *o)
     return !o->failed;
 }
 
+void trace_out_close_text(trace_out *o)
+{
+    assert(o->sink.write == add_to_text);
+    push(o, o->bytes, o->len);
+    trace_out_free(o);
+}
+
 void trace_out_room(trace_out *o, size_t len)
 {
     assert(len <= TRACE_OUT_BYTES);

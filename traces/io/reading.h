@@ -14,13 +14,14 @@ typedef void trace_visitor(void *self, const trace *t, const trace_record *recor
 
 /* With a visitor, events go to it and the trace keeps none of them. */
 trace_reader *trace_reader_new(trace_visitor *visit, void *self, trace_error *error);
-/* Takes whole lines of UTF-8. False: refused, see the error. */
+/* Takes whole lines of UTF-8. False: it needs no more, because trace_reader_finish() will fail.
+ */
 bool trace_reader_feed(trace_reader *p, const char *bytes, size_t len);
 /* Frees the reader and returns a TRACE_TYPED trace, or NULL if it was refused. */
-trace *trace_reader_finish(trace_reader *p);
+[[nodiscard]] trace *trace_reader_finish(trace_reader *p);
 
 /* The reverse: writes a run that is in memory as the file that gives it back.  It must not be a
  * recording, because reading has filled in what that leaves open. */
-bool trace_write_run(const trace *t, trace_sink sink);
+[[nodiscard]] bool trace_write_run(const trace *t, trace_sink sink);
 
 #endif

@@ -46,16 +46,17 @@ void trace_only_warn(trace_reader *p);
 const char *trace_quote(trace_reader *p, const char *s);
 /* Clears the scratch arena and parses a line into it. *object is NULL for a blank line. A
  * negative integer is SIM_JSON_OTHER with its bits in number. */
-bool trace_parse_line(trace_reader *p, const char *s, size_t len, sim_json **object);
+[[nodiscard]] bool trace_parse_line(trace_reader *p, const char *s, size_t len,
+                                    sim_json **object);
 /* Removes a member from an object and returns it, or NULL. What remains is unknown. */
 sim_json *trace_take(sim_json *object, const char *name);
 /* An integer from 0 on. Above 2^53 it may be a string. */
 bool trace_json_u64(const sim_json *v, uint64_t *out);
 
-bool trace_record_header(trace_reader *p, sim_json *line);
-bool trace_record_footer(trace_reader *p, sim_json *line);
-bool trace_record_kind(trace_reader *p, sim_json *line, sim_event_kind *out);
-bool trace_record_event(trace_reader *p, sim_json *line, trace_record *out);
+[[nodiscard]] bool trace_record_header(trace_reader *p, sim_json *line);
+[[nodiscard]] bool trace_record_footer(trace_reader *p, sim_json *line);
+[[nodiscard]] bool trace_record_kind(trace_reader *p, sim_json *line, sim_event_kind *out);
+[[nodiscard]] bool trace_record_event(trace_reader *p, sim_json *line, trace_record *out);
 
 /* Sets the implied values of the event's kind, before those of the line overwrite them. */
 void recording_defaults(const trace_reader *p, trace_record *record);

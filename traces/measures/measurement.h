@@ -41,7 +41,7 @@ void measurement_overview(const measurement *m, sim_text *out);
 void measurement_sweep_table(const measurement *m, sim_text *out);
 /* Appends the last lines of these tables: whose timers ran, and how many runs have failed. */
 void measure_put_circumstances(const measurement *m, sim_text *out);
-bool measurement_csv(const measurement *m, trace_sink sink);
+[[nodiscard]] bool measurement_csv(const measurement *m, trace_sink sink);
 /* Draws the cumulative distribution of each duration, and of each count if the series differ in
  * their engines.  Of the options, the medium, the theme and `bare` apply.  Appends nothing if
  * no such measure applies.  If a variable has shapes or numbers, it draws their outages

@@ -58,9 +58,8 @@ uint64_t trace_fields_entry_term(const trace_fields *f, uint64_t index)
     assert(f->has_range && index > f->prev.index && index <= f->end);
     if (f->terms)
         return f->terms[index - f->prev.index - 1];
-    sim_entry_id id = {0};
-    trace_parse_point(f->entries[index - f->prev.index - 1], &id);
-    return id.term;
+    sim_entry_id id;
+    return trace_parse_point(f->entries[index - f->prev.index - 1], &id) ? id.term : 0;
 }
 
 const trace_value *trace_field_as_given(const trace_envelope *m, trace_field_name name)

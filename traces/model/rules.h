@@ -18,7 +18,7 @@ const char *trace_result_word(const char *result);
 
 /* Each returns the end of what it has read, or NULL. */
 const char *trace_parse_u64(const char *s, uint64_t *out);       /* without leading zeros */
-const char *trace_parse_point(const char *s, sim_entry_id *out); /* 3@2 */
+[[nodiscard]] const char *trace_parse_point(const char *s, sim_entry_id *out); /* 3@2 */
 /* "n1 n2 | n3", "n1 -> n2", "n1 <-> n2", a list of these with commas, or "all". Adds the links
  * from node id to to[id - 1]. */
 void trace_parse_links(const trace_header *h, const char *s, sim_set *to);

@@ -79,7 +79,7 @@ int32_t sheet_title(sheet *s, sim_arena *a, const char *title);
 int32_t sheet_paragraph(sim_text *out, sim_arena *a, piece text, int32_t x, int32_t y,
                         int32_t room, int32_t lines_max);
 /* Writes the document and frees its body. False if the file could not be written. */
-bool sheet_write(sheet *s, trace_files files, const char *suffix);
+[[nodiscard]] bool sheet_write(sheet *s, trace_files files, const char *suffix);
 
 /* style.c: trace_picture_style(), for one picture. */
 void style_put(trace_picture_theme theme, bool has_loads, sim_text *out);

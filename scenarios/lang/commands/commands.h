@@ -22,10 +22,10 @@ void lang_warn_of_places(lang_run *r);
 void lang_warn_of_idle_hiding(lang_run *r);
 
 /* held_messages.c: `[LINK] [TYPE] [#ID] [FIELD VALUE]…` of `hold`, with at least one part. */
-bool lang_parse_held_messages(lang_parser *p, lang_args *out);
+[[nodiscard]] bool lang_parse_held_messages(lang_parser *p, lang_args *out);
 
 /* reactions.c */
-bool lang_parse_reason(lang_parser *p, lang_args *out); /* it becomes `text` */
+[[nodiscard]] bool lang_parse_reason(lang_parser *p, lang_args *out); /* it becomes `text` */
 bool lang_has_reactions(const scenario *s);             /* an `ignore` or a `refuse` so far */
 
 /* What can only be said when the whole file was read. */
@@ -45,25 +45,26 @@ void lang_check_commands(lang_parser *p);
  * frees the result. */
 bool *lang_find_expected_errors(const scenario *s);
 /* The text of a load's request, and the kind of a read. */
-bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);
+[[nodiscard]] bool lang_parse_steady_request(lang_parser *p, bool reads, lang_args *out);
 
 /* cut_shape.c: `cut L-ab`, if the line has such a word.  The shape becomes `number`. */
 bool lang_next_is_shape(const lang_parser *p);
-bool lang_parse_shape(lang_parser *p, lang_args *out);
+[[nodiscard]] bool lang_parse_shape(lang_parser *p, lang_args *out);
 bool lang_cut_shape(lang_run *r, const lang_args *a);
 bool lang_heal_shape(lang_run *r, const lang_args *a);
 
 /* options.c */
-bool lang_parse_distance(lang_parser *p); /* the rest of `option A <-> B latency RANGE` */
-bool lang_parse_option(lang_parser *p, lang_args *out);
+/* The rest of `option A <-> B latency RANGE`. */
+[[nodiscard]] bool lang_parse_distance(lang_parser *p);
+[[nodiscard]] bool lang_parse_option(lang_parser *p, lang_args *out);
 bool lang_option_names_nodes(const lang_parser *p); /* at the start of an `option` line */
 /* `NAME VALUE…` to the end of the line.  They become `fields`, and `text` for the event. */
-bool lang_parse_restart_options(lang_parser *p, lang_args *out);
+[[nodiscard]] bool lang_parse_restart_options(lang_parser *p, lang_args *out);
 
 /* recovery.c: `[from NAME] [forcing config NODES] [accepting loss]` and
  * `wiped [as spare] [accepting loss]` of `restart`, which become `own`. */
 bool lang_starts_recovery(const lang_parser *p);
-bool lang_parse_recovery(lang_parser *p, lang_args *out);
+[[nodiscard]] bool lang_parse_recovery(lang_parser *p, lang_args *out);
 /* Reports a mistake and returns false if words such as `force config` or `form NAME` come next. */
 bool lang_refuse_misspelled_recovery(lang_parser *p);
 /* *out is 0 if the step forces nothing. */

@@ -185,7 +185,7 @@ static uint64_t value_of(const trace_fault *f)
     uint64_t number = 0;
     if (f->kind == TRACE_FAULT_OWN_LATENCY) {
         const char *latency = f->set->as->command.latency;
-        sim_parse_us(latency, strlen(latency), &number);
+        ck_assert(sim_parse_us(latency, strlen(latency), &number));
         return number;
     }
     while (f->type && strcmp(sim_engine_native.types[number].name, f->type) != 0)

@@ -25,7 +25,7 @@ bool file_bytes_has_first_block(const file_bytes *bytes);
  * sets errno on failure. */
 file_bytes *file_bytes_read(int fd, uint64_t size, const file_bytes *earlier);
 /* Fills an empty file.  Returns false and sets errno on failure. */
-bool file_bytes_write(const file_bytes *bytes, int fd);
+[[nodiscard]] bool file_bytes_write(const file_bytes *bytes, int fd);
 
 /* What a crash leaves of a file, held once.  `past` of the report says what has happened since
  * `synced`.  This fills in `bytes` and `kept`, and clears a truncation that has not survived.

@@ -61,7 +61,7 @@ typedef struct folder_image {
 void folder_image_read(folder_image *out, int parent, const char *name, known_files *files,
                        bool with_bytes);
 /* Makes the folder, which must not exist.  Returns false and sets errno on failure. */
-bool folder_image_write(const folder_image *image, int parent, const char *name);
+[[nodiscard]] bool folder_image_write(const folder_image *image, int parent, const char *name);
 /* Adds a copy of the item, with these bytes, which it takes over, and without its file. */
 void folder_image_add(folder_image *image, const folder_item *item, file_bytes *bytes);
 void folder_image_free(folder_image *image);

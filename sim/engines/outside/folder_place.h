@@ -14,7 +14,7 @@
 bool folder_place_prepare(void);
 /* Makes the folder of a run, and appends its path.  Returns a descriptor of it, or -1 with
  * errno. */
-int folder_place_make_run(sim_text *path);
+[[nodiscard]] int folder_place_make_run(sim_text *path);
 /* Removes a file, or a folder with all in it, and follows no link.  It need not exist. */
 bool folder_place_remove(int parent, const char *name);
 /* A full file system is a failure of the system, in whichever job it shows.  The main process

@@ -16,7 +16,7 @@ typedef struct outside_output {
 } outside_output;
 
 /* Returns the descriptor to which the engine writes, which the caller closes; or -1. */
-int outside_output_open(outside_output *output);
+[[nodiscard]] int outside_output_open(outside_output *output);
 /* Reads what has arrived, without waiting. */
 void outside_output_read(outside_output *output);
 /* Moves the last OUTSIDE_OUTPUT_BYTES to `out`, after a line that counts the bytes before. */

@@ -39,7 +39,7 @@ static int check_scenario(checks *c, const char *path)
         return fixed;
     c->corrected += has_changed;
     load l;
-    load_scenario(&l, path, c->registry);
+    (void)load_scenario(&l, path, c->registry); /* its mistakes are printed below */
     if (l.scenario)
         given_engines_note_use(c->engines, scenario_config(l.scenario)->engine);
     const int code = load_print_mistakes(&l);
@@ -169,8 +169,11 @@ static int check_paths(const cmd_args *args, given_engines *engines)
         if (args->value[FEATURES])
             return CMD_SYSTEM;
     }
-    if (args->value[FEATURES])
-        files_absolute(args->value[FEATURES], &c.features, &error);
+    if (args->value[FEATURES] && !files_absolute(args->value[FEATURES], &c.features, &error)) {
+        cmd_message("%s", error.text);
+        feature_registry_free(c.registry);
+        return CMD_SYSTEM;
+    }
     int code = CMD_OK;
     for (int i = 0; i < args->rest_n; i++) {
         sim_text path = load_locate(args->rest[i]);

@@ -6,12 +6,13 @@
 #include "tools/wavetank/io/write.h"
 #include "tools/wavetank/load/load.h"
 
+#include <assert.h>
 #include <string.h>
 
 static bool correct_once(const char *path, feature_registry *registry, sim_text *text)
 {
     load parsed;
-    load_text(&parsed, path, text->at, load_features(registry));
+    (void)load_text(&parsed, path, text->at, load_features(registry)); /* see its diags */
     const bool has_changed = scenario_correct(path, &parsed.diags, text);
     load_free(&parsed);
     return has_changed;
@@ -20,10 +21,10 @@ static bool correct_once(const char *path, feature_registry *registry, sim_text 
 /* Decoded, the lines have no carriage returns. */
 static void print_difference(const char *path, sim_text *before, sim_text *after)
 {
-    sim_decode_error ignored;
+    sim_decode_error error;
     sim_text difference = {0}, plain = {0};
-    sim_text_decode(before, &ignored);
-    sim_text_decode(after, &ignored);
+    const bool are_decoded = sim_text_decode(before, &error) && sim_text_decode(after, &error);
+    assert(are_decoded && "a foreign text gets no correction");
     unified_diff((diff_side){path, before->at}, (diff_side){path, after->at}, /*colour=*/false,
                  &difference);
     sim_text_plain(&plain, difference.at, difference.len);

@@ -172,7 +172,7 @@ extern bool cmd_has_printed; /* something has left the buffer of stdout */
 void cmd_clean(const char *s, size_t len, bool colour, sim_text *out);
 /* Writes all bytes, past interrupts, as they are; false: it failed.  A signal handler may call
  * it. */
-bool cmd_write(int fd, const char *bytes, size_t len);
+[[nodiscard]] bool cmd_write(int fd, const char *bytes, size_t len);
 /* Adds a path as one word for a shell (sim/base/shell.h) that cannot be taken for an option. */
 void cmd_shell_word(const char *path, sim_text *out);
 
@@ -191,7 +191,7 @@ extern volatile bool cmd_makes_files;
 /* Names the files that were moved aside, and flushes standard output.
  * CMD_SYSTEM with a message when that failed (a full disk), else
  * code.  A reader that closed the pipe had enough: that is no failure. */
-int cmd_flush(int code);
+[[nodiscard]] int cmd_flush(int code);
 
 /* Makes *code the worse of the two exit codes: 130 > 4 > 2 > 3 > 1 > 0. */
 void cmd_worsen(int *code, int other);

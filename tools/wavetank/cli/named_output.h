@@ -14,6 +14,6 @@ int named_output_refuse_stdout(const char *path);
 int named_output_check_folder(const char *option, const char *path, const char *hint);
 
 /* Writes a picture or a page, or prints it for "-". */
-int named_output_write(const char *path, sim_text *bytes);
+[[nodiscard]] int named_output_write(const char *path, sim_text *bytes);
 
 #endif

@@ -11,6 +11,6 @@
 /* Calls the subcommand's action, and returns its exit code. */
 int results_asked_call(const cmd *c, const cmd_args *args);
 /* Writes the file of --junit.  Returns an exit code, and has reported any problem. */
-int results_asked_write_junit(const sim_text *xml);
+[[nodiscard]] int results_asked_write_junit(const sim_text *xml);
 
 #endif

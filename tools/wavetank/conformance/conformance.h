@@ -104,9 +104,10 @@ typedef struct conformance {
 
 /* Reads the scenarios below `paths`, or the catalogue and its traps if there is no path. Prints
  * mistakes, and returns an exit code. */
-int conformance_read_scenarios(conformance *c, const char **paths, int paths_n);
+[[nodiscard]] int conformance_read_scenarios(conformance *c, const char **paths, int paths_n);
 /* Finds the files below the folders of --known.  Prints mistakes, and returns an exit code. */
-int conformance_read_known(conformance *c, const char *const *folders, uint32_t folders_n);
+[[nodiscard]] int conformance_read_known(conformance *c, const char *const *folders,
+                                         uint32_t folders_n);
 
 /* ---- dispatcher.c ------------------------------------------------------------------------ */
 
@@ -192,8 +193,8 @@ void conformance_group(const conformance *c, conformance_engine *e);
  * a known cause and a new one can have the same words (known.h). */
 bool conformance_run_has(const conformance_run *run, const conformance_cause *cause);
 /* Writes the cause's script, which has this result, below c->out.  Returns an exit code. */
-int conformance_save(const conformance *c, conformance_engine *e, conformance_cause *cause,
-                     const search_verdict *result);
+[[nodiscard]] int conformance_save(const conformance *c, conformance_engine *e,
+                                   conformance_cause *cause, const search_verdict *result);
 /* Returns the cause's shortest generated scenario, or NULL. */
 finding_example *conformance_script(const conformance_engine *e,
                                     const conformance_cause *cause);

@@ -30,9 +30,9 @@ static void name_scenario(const load_name *name, const char *catalogue, sim_text
     sim_text here = {0}, source = {0};
     files_join(out, "scenarios", name->file.at);
     load_source_path(out->at, &source);
-    files_absolute("scenarios", &here, &(files_error){0});
+    const bool has_folder = files_absolute("scenarios", &here, &(files_error){0});
     const bool shadowed =
-        files_exists(source.at) && here.len && strcmp(here.at, catalogue) != 0;
+        has_folder && files_exists(source.at) && strcmp(here.at, catalogue) != 0;
     if (shadowed || strcmp(name->root.at, catalogue) != 0)
         sim_text_set(out, name->path.at);
     sim_text_free(&here);

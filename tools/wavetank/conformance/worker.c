@@ -378,7 +378,7 @@ static void keep_improvement(void *self, const char *text, const search_verdict 
     if (strcmp(result.cause, state->result.cause) != 0)
         return;
     if (!result.hung) /* that message names the shortened timeout */
-        memcpy(&state->result, &result, sizeof result); /* gcc 12 wrongly warns about "=" */
+        state->result = result;
     sim_text_set(&state->text, text);
     sim_text_set(&state->best_story, state->story.at);
 }
@@ -414,7 +414,8 @@ static void draw_failure(const run *ran, sim_text *out)
         .prepare = true,
         .bare = true,
     };
-    trace_export_pictures(ran->trace, &options, trace_text_files(out));
+    if (!trace_export_pictures(ran->trace, &options, trace_text_files(out)))
+        sim_text_clear(out);
 }
 
 static bool confirms(const scenario_outcome *outcome, search_result class)

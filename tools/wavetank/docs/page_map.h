@@ -14,7 +14,7 @@ typedef struct page_map {
 
 /* Reads the rules. Prints an error for each malformed line, and a warning for each line that
  * fits none of the pages. False after an error. Call page_map_free() in either case. */
-bool page_map_read(const char *path, const files_list *pages, page_map *out);
+[[nodiscard]] bool page_map_read(const char *path, const files_list *pages, page_map *out);
 
 /* Appends the path that the first fitting rule gives the page. False if no rule fits. */
 bool page_map_find(const page_map *map, const char *page, sim_text *out);

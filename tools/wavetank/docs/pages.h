@@ -71,9 +71,10 @@ bool pages_is_list(const pages *p, const char *place);
 /* Names the copies on standard error. */
 void pages_print_kept(void);
 /* Only the pages in OUT itself are recorded. */
-bool pages_write_list(const char *out, const char *folder, const char *path, const sim_text *page,
-                      files_error *error);
-bool pages_remove_list(const char *out, const char *folder, const char *path, files_error *error);
+[[nodiscard]] bool pages_write_list(const char *out, const char *folder, const char *path,
+                                    const sim_text *page, files_error *error);
+[[nodiscard]] bool pages_remove_list(const char *out, const char *folder, const char *path,
+                                     files_error *error);
 
 /* ---- elsewhere (place.c) ---------------------------------------------------------------- */
 

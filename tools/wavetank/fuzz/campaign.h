@@ -138,7 +138,8 @@ static inline not_judged_set campaign_not_judged(const campaign *c)
 struct input_settings;
 int campaign_take_subject(campaign *c, const struct input_settings *given, const char *timeout);
 /* After that: reads --against, for a mixed search if space.mixing is set. */
-int campaign_read_old_build(campaign *c, const cmd_args *args, int engine, const char *command);
+[[nodiscard]] int campaign_read_old_build(campaign *c, const cmd_args *args, int engine,
+                                          const char *command);
 /* Reads a scenario file as flat text, and runs it. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
                         search_verdict *verdict);
@@ -146,9 +147,10 @@ int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
 bool campaign_fails_as_written(const campaign *c, const char *path, const char *text,
                                const search_verdict *verdict);
 /* Reads the starting scenarios in these files and folders. */
-int campaign_read_starts(campaign *c, char **paths, int n);
+[[nodiscard]] int campaign_read_starts(campaign *c, char **paths, int n);
 /* Runs the scenarios below these folders, and learns the causes that they hide. */
-int campaign_read_known(campaign *c, const char *const *folders, uint32_t folders_n);
+[[nodiscard]] int campaign_read_known(campaign *c, const char *const *folders,
+                                      uint32_t folders_n);
 
 /* ---- known_runs.c ------------------------------------------------------------------------ */
 
@@ -187,7 +189,7 @@ struct json_t *campaign_mixed_check_as_json(const mixed_check *check);
  * the record until this attempt has found them again or is complete. */
 int campaign_begin_record(campaign *c);
 /* Writes shard-I-of-N.json, which has all that a merge needs, if the campaign is a shard. */
-int campaign_write_record(const campaign *c);
+[[nodiscard]] int campaign_write_record(const campaign *c);
 
 /* ---- shard_merge.c ----------------------------------------------------------------------- */
 
@@ -225,12 +227,12 @@ void campaign_print_text(const campaign *c, int code);
 void campaign_print_json(const campaign *c, int code);
 /* Has one test case for each finding except `better`, each lost capability, the search, and
  * each missing shard. */
-int campaign_write_junit(const campaign *c);
+[[nodiscard]] int campaign_write_junit(const campaign *c);
 
 /* ---- campaign_end.c ---------------------------------------------------------------------- */
 
 /* Writes the scenario file of a finding, unless it is known.  It may change f->path. */
-int campaign_write_finding(const campaign *c, finding *f);
+[[nodiscard]] int campaign_write_finding(const campaign *c, finding *f);
 /* Writes the scenario files and prints the result.  `junit` is a path or NULL.  Returns
  * CMD_FAILED if a finding or a lost capability fails the search, and CMD_USAGE if there were
  * runs and none was judged. */

@@ -57,10 +57,9 @@ int campaign_take_subject(campaign *c, const input_settings *given, const char *
         files_list_add(&c->bug_names, c->bugs[i]);
     }
     sim_text_set(&c->engine_names[BUILD_NEW], used->name);
-    uint64_t timeout_s = 0;
-    if (timeout)
-        sim_parse_u64(timeout, strlen(timeout), &timeout_s);
-    c->budget_s = time_budget_s(timeout_s);
+    uint64_t timeout_s;
+    const bool has_timeout = timeout && sim_parse_u64(timeout, strlen(timeout), &timeout_s);
+    c->budget_s = time_budget_s(has_timeout ? timeout_s : 0);
     c->began = cmd_wall_us();
     c->space.bugs = c->bugs;
     note_abilities(c, used);

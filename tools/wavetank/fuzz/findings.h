@@ -186,8 +186,8 @@ void finding_put_usual_path(const finding *f, const char *folder, sim_text *out)
  * as comments.  It supersedes the file f->path, if that is set.  It may change f->path.  It
  * replaces no file of `kept`, which may be NULL. Returns an exit code, and has reported any
  * problem. */
-int finding_write(finding *f, const char *folder, const char *remarks,
-                  const scenario_settings *settings, const files_list *kept);
+[[nodiscard]] int finding_write(finding *f, const char *folder, const char *remarks,
+                                const scenario_settings *settings, const files_list *kept);
 /* After the last write: says so if the file went beside another one. */
 void finding_explain_path(const finding *f, const files_list *kept);
 

@@ -133,6 +133,6 @@ void known_free(known_list *list);
  * a merge, which has no engine.  So it loses an `engine` line that names no loaded engine.  In
  * a comparison, any file runs on each build in turn, without its `engine` and `bug` lines. */
 struct load;
-bool known_load(struct load *file, const char *path);
+[[nodiscard]] bool known_load(struct load *file, const char *path);
 
 #endif

@@ -58,7 +58,7 @@ void remarks_write(remark_list *list, const char *folder, const scenario_setting
 /* Appends the paths of such files below a folder, which need not exist. */
 void remarks_find_stored(const char *folder, files_list *out);
 /* Reads the scenario of such a file, without its comments.  False: it is not for this rule. */
-bool remarks_read(const char *path, const char *rule, sim_text *out);
+[[nodiscard]] bool remarks_read(const char *path, const char *rule, sim_text *out);
 /* Whether a scenario is such a file. */
 bool remarks_is_file(const char *text);
 /* Appends the lines of each.  `subject` and `can_debug` are as in a campaign. */

@@ -313,8 +313,7 @@ static void put_diagnoses(const import_summary *s, const char *const *groups, si
         print_finished_part(out);
     }
     trace_out_put(json, "]");
-    trace_out_flush(json);
-    trace_out_free(json);
+    trace_out_close_text(json);
     sim_text_free(&text);
 }
 

@@ -123,8 +123,9 @@ static const char *read_to_end(const char *path, bool optional, log_import *impo
     if (fd < 0)
         return strerror(errno);
     log_unpacker_init(&r->file, fd);
-    log_import_read(import, is_stdin(path) ? "stdin" : path,
-                    (log_source){read_some, r, next_part, optional});
+    /* The caller finds a refusal in the result, after the reasons below, which come first. */
+    (void)log_import_read(import, is_stdin(path) ? "stdin" : path,
+                          (log_source){read_some, r, next_part, optional});
     log_unpacker_free(&r->file);
     close(fd);
     if (r->file.error_number)

@@ -9,7 +9,7 @@
  * Returns an exit code. */
 int log_files_find(const cmd_args *args, const char *format, const char *out, files_list *logs);
 /* Updates *percent as it reads. False: the import is refused, see its result. */
-bool log_files_read(const cmd_args *args, const files_list *logs, log_import *import,
-                    volatile int *percent);
+[[nodiscard]] bool log_files_read(const cmd_args *args, const files_list *logs,
+                                  log_import *import, volatile int *percent);
 
 #endif

@@ -26,9 +26,10 @@ bool files_fail(files_error *error, const char *what, const char *path);
 
 /* Reads a whole file ("-" is standard input) of at most max bytes into out; a file that is
  * larger is not read at all.  The path is appended to $WAVETANK_INPUT_LOG, if that is set. */
-bool files_read(const char *path, size_t max, sim_text *out, files_error *error);
+[[nodiscard]] bool files_read(const char *path, size_t max, sim_text *out, files_error *error);
 /* The same for a file that is no input of the command, and so is not logged. */
-bool files_read_output(const char *path, size_t max, sim_text *out, files_error *error);
+[[nodiscard]] bool files_read_output(const char *path, size_t max, sim_text *out,
+                                     files_error *error);
 
 /* Files below a folder whose names end in suffix (or a file itself, whatever its name),
  * sorted by the bytes of their paths, so that the order is the same on every machine.
@@ -39,9 +40,11 @@ typedef struct files_list {
     char **at;
     size_t n, capacity;
 } files_list;
-bool files_walk(const char *path, const char *suffix, files_list *out, files_error *error);
+[[nodiscard]] bool files_walk(const char *path, const char *suffix, files_list *out,
+                              files_error *error);
 /* The same with pipes, sockets and devices, for a caller that reports them itself. */
-bool files_walk_all(const char *path, const char *suffix, files_list *out, files_error *error);
+[[nodiscard]] bool files_walk_all(const char *path, const char *suffix, files_list *out,
+                                  files_error *error);
 /* "a named pipe", "a socket", "a device" or "a broken link"; NULL for anything else. */
 const char *files_irregular_kind(const char *path);
 void files_list_add(files_list *list, const char *path);
@@ -49,7 +52,7 @@ bool files_list_has(const files_list *list, const char *path);
 void files_list_free(files_list *list);
 
 /* pwrite() until all is written.  False: errno says why.  Safe in a signal handler. */
-bool files_write_at(int fd, const char *bytes, size_t len, uint64_t offset);
+[[nodiscard]] bool files_write_at(int fd, const char *bytes, size_t len, uint64_t offset);
 
 bool files_is_folder(const char *path);
 bool files_exists(const char *path);
@@ -65,6 +68,6 @@ void files_join(sim_text *out, const char *a, const char *b);
 /* "a/./b/../c" is "a/c"; leading ".." stay. */
 void files_tidy(sim_text *path);
 /* The path from the root, without "." and "..", as text only (links are not followed). */
-bool files_absolute(const char *path, sim_text *out, files_error *error);
+[[nodiscard]] bool files_absolute(const char *path, sim_text *out, files_error *error);
 
 #endif

@@ -24,6 +24,6 @@ bool pack_is_gzip(const char *bytes, size_t len);
 pack_outcome pack_gunzip(sim_text *text, size_t bytes_max);
 
 /* Packed by gzip, then in that base. */
-bool pack_as_text(const char *bytes, size_t len, pack_base base, trace_sink sink);
+[[nodiscard]] bool pack_as_text(const char *bytes, size_t len, pack_base base, trace_sink sink);
 
 #endif

@@ -9,8 +9,9 @@
 /* Draws all texts in one start, and adds the pictures to written.  The jar is
  * $WAVETANK_PLANTUML_JAR, or else Debian's; java is $JAVA_HOME's, or else that of $PATH.
  * Returns CMD_OK, CMD_INTERRUPTED, or CMD_SYSTEM after reporting why. */
-int plantuml_draw(const char *out, const files_list *texts, files_list *written);
+[[nodiscard]] int plantuml_draw(const char *out, const files_list *texts, files_list *written);
 /* The same, but NAME.puml gives NAME.puml.svg, because NAME.svg is another picture. */
-int plantuml_draw_apart(const char *out, const files_list *texts, files_list *written);
+[[nodiscard]] int plantuml_draw_apart(const char *out, const files_list *texts,
+                                      files_list *written);
 
 #endif

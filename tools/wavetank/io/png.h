@@ -6,8 +6,8 @@
 
 /* Each OUT/svg/X.svg becomes OUT/png/X.png, twice as large.  Those that were drawn are added to
  * written.  Returns an exit code; mistakes are reported. */
-int png_draw(const char *out, const files_list *svgs, files_list *written);
+[[nodiscard]] int png_draw(const char *out, const files_list *svgs, files_list *written);
 /* The first picture becomes OUT/picture.pdf, in a folder that is the caller's own. */
-int png_draw_as_pdf(const char *out, const files_list *svgs, files_list *written);
+[[nodiscard]] int png_draw_as_pdf(const char *out, const files_list *svgs, files_list *written);
 
 #endif

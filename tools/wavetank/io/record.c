@@ -286,15 +286,17 @@ uint64_t record_checksum(const char *path)
     return n < 0 ? 0 : record_checksum_of(&bytes);
 }
 
-void record_renew(const char *record_path, uint64_t offset, uint64_t checksum)
+bool record_renew(const char *record_path, uint64_t offset, uint64_t checksum)
 {
     const int fd = open(record_path, O_RDWR | O_CLOEXEC);
     if (fd < 0)
-        return;
+        return errno == ENOENT;
     char fields[UNUSED_AT];
     put_field(checksum, fields);
     set_lock(fd, F_WRLCK, LINES_LOCK, 1);
-    if (pread(fd, fields + EARLIER_AT, FIELD_BYTES, (off_t)offset) == FIELD_BYTES)
-        files_write_at(fd, fields, sizeof fields, offset);
+    const bool has_line =
+        pread(fd, fields + EARLIER_AT, FIELD_BYTES, (off_t)offset) == FIELD_BYTES;
+    const bool good = !has_line || files_write_at(fd, fields, sizeof fields, offset);
     close(fd);
+    return good;
 }

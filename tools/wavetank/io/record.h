@@ -30,7 +30,7 @@ typedef struct record_line {
 
 /* Opens the folder's record.  With `creates`, a missing record is made, but not its folder.
  * False: errno says why. */
-bool record_open(const char *folder, bool creates);
+[[nodiscard]] bool record_open(const char *folder, bool creates);
 /* The same, and locks it against other processes. */
 bool record_lock(const char *folder, bool creates);
 void record_unlock(void);
@@ -38,7 +38,7 @@ void record_unlock(void);
 /* These need the lock.  A path begins with the folder, as files_join() makes it. */
 record_line record_find(const char *path);
 /* Sets the two checksums.  If the path has no line, it adds one, and sets line->offset. */
-bool record_store(const char *path, record_line *line);
+[[nodiscard]] bool record_store(const char *path, record_line *line);
 /* Appends the paths that were ever recorded. */
 void record_list(files_list *paths);
 
@@ -56,7 +56,8 @@ uint64_t record_checksum_with_lf(const char *path);
 /* Of a file's bytes, and never 0.  Returns 0 if the file cannot be read. */
 uint64_t record_checksum(const char *path);
 uint64_t record_checksum_of(const sim_hash_stream *bytes);
-/* Makes this the checksum of the line at that offset of a record's file. */
-void record_renew(const char *record_path, uint64_t offset, uint64_t checksum);
+/* Makes this the checksum of the line at that offset of a record's file.  False: the line
+ * still has its old one, by which the file would count as edited. */
+[[nodiscard]] bool record_renew(const char *record_path, uint64_t offset, uint64_t checksum);
 
 #endif

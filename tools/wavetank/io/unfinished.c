@@ -30,9 +30,8 @@ static void abandon(slot *r)
     if (!r->complete)
         return;
     const uint64_t checksum = r->keeps ? record_checksum(r->temporary) : 0;
-    if (checksum)
-        record_renew(r->record_path, r->line_offset, checksum);
-    if (!checksum || rename(r->temporary, r->target) != 0)
+    const bool is_known = checksum && record_renew(r->record_path, r->line_offset, checksum);
+    if (!is_known || rename(r->temporary, r->target) != 0)
         unlink(r->temporary);
 }
 

@@ -687,7 +687,8 @@ void pool_end_unless_engine_failed(const pool_loss *loss)
         return;
     if (!parent.shared)
         exit(pool_report_loss(loss, "during a run"));
-    cmd_write(STDERR_FILENO, loss->output.at, loss->output.len);
+    /* The parent reports the loss, even if these last words cannot be printed. */
+    (void)cmd_write(STDERR_FILENO, loss->output.at, loss->output.len);
     parent.shared->child_status = loss->status;
     parent.shared->child_culprit = loss->culprit;
     memcpy(parent.shared->watch.evidence.last_call, loss->last_call, sizeof loss->last_call);

@@ -304,8 +304,8 @@ bool files_remove(const char *folder, const char *path)
         return false;
     const occupant old = find_occupant(path, NULL);
     const bool is_gone = old.owner == FILES_OURS && unlink(path) == 0;
-    if (is_gone)
-        record_store(path, &(record_line){.offset = old.line.offset});
+    if (is_gone) /* a line that stays does no harm while its file is missing */
+        (void)record_store(path, &(record_line){.offset = old.line.offset});
     record_unlock();
     return is_gone;
 }
@@ -665,11 +665,11 @@ static bool replace(files_origin origin, const char *path, const char *bytes, si
     files_stream s;
     if (open_stream(&s, origin, path)) {
         stream_write(&s, bytes, len);
-        files_stream_close(&s);
+        if (files_stream_close(&s))
+            return true;
     }
-    if (s.failed)
-        *error = s.error;
-    return !s.failed;
+    *error = s.error;
+    return false;
 }
 
 /* The file grows first, so a full disk leaves the old bytes. */

@@ -47,14 +47,15 @@ files_origin files_below(const char *folder);
 files_origin files_named_or_below(const char *named, const char *folder);
 
 /* Whether a write would not be refused.  Call it before long work. */
-bool files_may_write(files_origin origin, const char *path, files_error *error);
-bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
-                 files_error *error);
+[[nodiscard]] bool files_may_write(files_origin origin, const char *path, files_error *error);
+[[nodiscard]] bool files_write(files_origin origin, const char *path, const char *bytes,
+                               size_t len, files_error *error);
 /* Gives a recorded file a new time if it has these bytes, which takes a fraction of what
  * replacing it takes.  False: it must be written. */
 bool files_renew_if_same(const char *folder, const char *path, const char *bytes, size_t len);
 /* For a file that belongs to the user at once, such as a template.  It replaces nothing. */
-bool files_create(const char *path, const char *bytes, size_t len, files_error *error);
+[[nodiscard]] bool files_create(const char *path, const char *bytes, size_t len,
+                                files_error *error);
 /* Appends a line for standard error that names the files which this process has moved aside
  * since the last call, if there are any. */
 void files_say_moved(sim_text *out);
@@ -69,7 +70,7 @@ void files_release(void);
 
 /* Removes a file below a folder, and the folders between them that become empty.  Only for a
  * file whose whole text the caller has recognized or copied. */
-bool files_delete(const char *folder, const char *relative, files_error *error);
+[[nodiscard]] bool files_delete(const char *folder, const char *relative, files_error *error);
 
 /* ---- for a caller that examines what is in the way --------------------------------------- */
 
@@ -88,9 +89,9 @@ void files_record(const char *folder, const char *path);
 /* Whether the record of any folder above the file has a checksum for it. */
 bool files_is_recorded_above(const char *path);
 /* False for an edited or unreadable file, with the reason. */
-bool files_can_give_way(const char *path, files_owner owner, files_error *error);
+[[nodiscard]] bool files_can_give_way(const char *path, files_owner owner, files_error *error);
 /* Renames the file to the first free one of PATH.old, PATH.old.2, …  See files_say_moved(). */
-bool files_move_aside(const char *path, files_error *error);
+[[nodiscard]] bool files_move_aside(const char *path, files_error *error);
 /* Removes the folder's record unless one of its paths still needs it. */
 typedef bool files_needs_record(const void *self, const char *path);
 void files_remove_needless_record(const char *folder, files_needs_record *needs,
@@ -123,13 +124,14 @@ typedef struct files_stream {
 } files_stream;
 
 /* The file is recorded in the folder. */
-bool files_stream_open(files_stream *s, const char *folder, const char *path);
+[[nodiscard]] bool files_stream_open(files_stream *s, const char *folder, const char *path);
 /* A part of a trace can be replayed.  So it is put in its place if the process ends early
  * (unfinished.h), and after a failed write unless that would cost the old file. */
-bool files_stream_open_trace(files_stream *s, const char *folder, const char *path);
+[[nodiscard]] bool files_stream_open_trace(files_stream *s, const char *folder,
+                                           const char *path);
 trace_sink files_stream_sink(files_stream *s);
 /* Puts the file in its place.  On failure the old file stays, and s->error says why. */
-bool files_stream_close(files_stream *s);
+[[nodiscard]] bool files_stream_close(files_stream *s);
 /* Closes the stream and leaves the old file. */
 void files_stream_discard(files_stream *s);
 
@@ -150,10 +152,12 @@ typedef struct files_new_folder {
     sigset_t signals;    /* that were blocked before */
 } files_new_folder;
 
-bool files_new_folder_begin(files_new_folder *folder, const char *path, files_error *error);
+[[nodiscard]] bool files_new_folder_begin(files_new_folder *folder, const char *path,
+                                          files_error *error);
 /* Call it after every begin.  If `good`, it puts the folder in its place.  Otherwise, or if
  * that fails, it removes all that was made, including folders above, and returns false. */
-bool files_new_folder_end(files_new_folder *folder, bool good, files_error *error);
+[[nodiscard]] bool files_new_folder_end(files_new_folder *folder, bool good,
+                                        files_error *error);
 
 /* ---- files that another program writes --------------------------------------------------- */
 
@@ -165,11 +169,11 @@ void files_scratch_path(const char *path, sim_text *out);
 const char *files_scratch_prefix(void);
 /* Makes an empty folder in $TMPDIR, and sets `path`.  The second function removes it with all
  * its files, and frees `path`. */
-bool files_make_temporary_folder(sim_text *path, files_error *error);
+[[nodiscard]] bool files_make_temporary_folder(sim_text *path, files_error *error);
 void files_remove_temporary_folder(sim_text *path);
 /* Whether the path leads to a device, a pipe or an open descriptor, such as /dev/stdout. */
 bool files_is_stream(const char *path);
 /* Makes the folders above a path. */
-bool files_make_folder_of(const char *path, files_error *error);
+[[nodiscard]] bool files_make_folder_of(const char *path, files_error *error);
 
 #endif

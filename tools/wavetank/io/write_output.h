@@ -14,9 +14,10 @@
 #include "tools/wavetank/io/write.h"
 
 /* `bytes` may get the stamp. */
-bool output_write(files_origin origin, const char *path, sim_text *bytes, files_error *error);
+[[nodiscard]] bool output_write(files_origin origin, const char *path, sim_text *bytes,
+                                files_error *error);
 /* Whether that would not be refused. */
-bool output_may_write(files_origin origin, const char *path, files_error *error);
+[[nodiscard]] bool output_may_write(files_origin origin, const char *path, files_error *error);
 /* Removes a regular file if Wavetank wrote it under this name, and it is unchanged.  Returns
  * whether it did. */
 bool output_remove(const char *folder, const char *path);

@@ -16,7 +16,8 @@ bool files_is_unedited_scenario(const char *path);
  */
 size_t files_add_checksum(const char *text, sim_text *file);
 /* With `force`, it replaces any file. */
-bool files_write_scenario(const char *path, const char *text, bool force, files_error *error);
+[[nodiscard]] bool files_write_scenario(const char *path, const char *text, bool force,
+                                        files_error *error);
 
 /* For searches.  Writes to `usual`, NAME.scenario, or else to the first of NAME.2.scenario,
  * NAME.3.scenario, … that may be written.  `written` is empty or has the result of the previous
@@ -25,11 +26,12 @@ bool files_write_scenario(const char *path, const char *text, bool force, files_
  * The finding of an earlier command may be a regression test for another bug with the same
  * cause.  So it is replaced only if it has the new finding's commands.  The files of `kept`,
  * which may be NULL, are not replaced at all. */
-bool files_write_finding(const char *usual, const char *text, const files_list *kept,
-                         sim_text *written, files_error *error);
+[[nodiscard]] bool files_write_finding(const char *usual, const char *text,
+                                       const files_list *kept, sim_text *written,
+                                       files_error *error);
 /* The same for a scenario that shows no failure, and so replaces any unedited one. */
-bool files_write_example(const char *usual, const char *text, sim_text *written,
-                         files_error *error);
+[[nodiscard]] bool files_write_example(const char *usual, const char *text, sim_text *written,
+                                       files_error *error);
 /* Appends the path that files_write_finding() tries as the number-th, counted from 1. */
 void files_finding_path(const char *usual, unsigned number, sim_text *out);
 /* If the finding is not at its usual path, appends a line for standard error that says why. */

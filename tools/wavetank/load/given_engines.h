@@ -32,8 +32,8 @@ typedef struct given_engines {
 
 /* `option` is the place of OUTSIDE_OPTIONS in the table.  Unless `old` is NULL, the only engine
  * is mixed with that build.  Call given_engines_free() after a mistake too. */
-int given_engines_load(given_engines *engines, const char *command, const cmd_args *args,
-                       int option, const char *old);
+[[nodiscard]] int given_engines_load(given_engines *engines, const char *command,
+                                     const cmd_args *args, int option, const char *old);
 /* Loads one more.  It may have the name of an earlier one. */
 int given_engines_add(given_engines *engines, const char *command, const char *what);
 void given_engines_free(given_engines *engines);

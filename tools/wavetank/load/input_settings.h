@@ -64,7 +64,7 @@ typedef struct input_settings {
 } input_settings;
 
 /* `first` is the place of the first row.  Call input_settings_free() after a mistake too. */
-int input_settings_read(input_settings *s, const cmd_args *args, int first);
+[[nodiscard]] int input_settings_read(input_settings *s, const cmd_args *args, int first);
 void input_settings_free(input_settings *s);
 
 /* The name of a given option that changes a run on one engine, such as "seed"; or NULL. */

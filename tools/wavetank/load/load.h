@@ -31,9 +31,11 @@ typedef struct load_name {
 } load_name;
 
 /* given: the folder or file of the command line that led to path. */
-bool load_name_find(load_name *n, const char *path, const char *given, files_error *error);
+[[nodiscard]] bool load_name_find(load_name *n, const char *path, const char *given,
+                                  files_error *error);
 /* The same for the program, which stops using colours if the path has an escape character. */
-bool load_name_of(load_name *n, const char *path, const char *given, files_error *error);
+[[nodiscard]] bool load_name_of(load_name *n, const char *path, const char *given,
+                                files_error *error);
 /* Whether both belong to the combinations of one such file. */
 bool load_is_same_sweep(const load_name *a, const load_name *b);
 void load_name_free(load_name *n);
@@ -62,7 +64,8 @@ feature_registry *load_registry_on_demand(const char *folder, sim_text *found,
                                           files_error *error);
 
 /* feature_registry_add() for a file that may be UTF-16, or have its title in YAML. */
-bool load_add_feature(feature_registry *registry, const char *path, sim_text *bytes);
+[[nodiscard]] bool load_add_feature(feature_registry *registry, const char *path,
+                                    sim_text *bytes);
 
 /* Sets `out` to the nearest folder of features above a file, whose path is absolute. */
 bool load_features_above(const char *file, sim_text *out);
@@ -84,13 +87,14 @@ scenario_features load_features(feature_registry *registry);
 enum { LOAD_TRACE_BYTES_MAX = 1 << 30 };
 
 /* Reads a trace.  NULL with the exit code when something is wrong, which it has printed. */
-trace *load_typed_trace(const char *path, int *code);
+[[nodiscard]] trace *load_typed_trace(const char *path, int *code);
 /* The same as TRACE_WHOLE, for code that looks values up by name. */
-trace *load_trace(const char *path, int *code);
+[[nodiscard]] trace *load_trace(const char *path, int *code);
 /* The same with a visitor (see trace_reader_new()), and without printing the warning. */
-trace *load_visit_trace(const char *path, trace_visitor *visit, void *self, int *code);
+[[nodiscard]] trace *load_visit_trace(const char *path, trace_visitor *visit, void *self,
+                                      int *code);
 /* As files_read(), but a pipe or "-" can be read again. */
-bool load_file(const char *path, size_t max, sim_text *out, files_error *error);
+[[nodiscard]] bool load_file(const char *path, size_t max, sim_text *out, files_error *error);
 /* "-", or a pipe such as that of <(…).  It has no ending that says what it holds. */
 bool load_is_pipe(const char *path);
 /* For such a path: whether it begins with a JSON object or list, perhaps gzipped. */
@@ -103,14 +107,14 @@ void load_print_trace_warning(const char *path,
  */
 int load_find_traces(const char *const *paths, size_t n, files_list *out);
 /* The same for one folder.  A gzipped trace is left out if it also lies there unpacked. */
-bool load_traces_below(const char *folder, files_list *out, files_error *error);
+[[nodiscard]] bool load_traces_below(const char *folder, files_list *out, files_error *error);
 /* ".jsonl" or ".jsonl.gz". */
 bool load_has_trace_ending(const char *path);
 /* Turns a trace's file, which may be gzipped or UTF-16, into its text.  It prints nothing. */
-bool load_decode_trace(sim_text *bytes, sim_decode_error *why);
+[[nodiscard]] bool load_decode_trace(sim_text *bytes, sim_decode_error *why);
 /* Like load_trace() in two steps, for those who need the bytes of the file, too. */
-bool load_trace_bytes(const char *path, sim_text *out, int *code);
-trace *load_parse_trace(const char *path, const sim_text *bytes, int *code);
+[[nodiscard]] bool load_trace_bytes(const char *path, sim_text *out, int *code);
+[[nodiscard]] trace *load_parse_trace(const char *path, const sim_text *bytes, int *code);
 /* Prints what is wrong with a trace; returns the exit code. */
 int load_print_trace_error(const char *path, const trace_error *error);
 
@@ -140,17 +144,18 @@ void load_source_path(const char *path, sim_text *out);
 /* Fills an empty text with the path that an `include` in the file `from` means. */
 void load_include_path(const char *from, const char *path, sim_text *out);
 /* Reads and parses.  False when there is anything wrong; load_print_mistakes() says what. */
-bool load_scenario(load *l, const char *path, feature_registry *registry);
+[[nodiscard]] bool load_scenario(load *l, const char *path, feature_registry *registry);
 /* The same, but a text that is not NULL stands for the file. */
-bool load_text(load *l, const char *path, const char *text, scenario_features features);
+[[nodiscard]] bool load_text(load *l, const char *path, const char *text,
+                             scenario_features features);
 /* The same, with this engine for a scenario that names none. */
-bool load_text_on(load *l, const char *path, const char *text, scenario_features features,
-                  const sim_engine *engine);
+[[nodiscard]] bool load_text_on(load *l, const char *path, const char *text,
+                                scenario_features features, const sim_engine *engine);
 /* For a scenario with mistakes: whether it has none with the built-in core.  It then only asks
  * for something that the engine in use cannot do. */
 bool load_suits_core(const char *path, const char *text, scenario_features features);
 /* As load_scenario() from a trace's header, which holds every text. */
-bool load_from_header(load *l, const trace_header *header);
+[[nodiscard]] bool load_from_header(load *l, const trace_header *header);
 /* From now on, the scenario of this path is that of the header, which is lent for good.  A text
  * replaces that of its main file.  One of the two may be NULL. */
 void load_keep(const char *path, const trace_header *header, const char *text);

@@ -151,7 +151,7 @@ static bool add_all(feature_registry *registry, const char *folder, files_error 
             continue;
         files_error unreadable;
         if (files_read(found.at[i], FEATURE_BYTES_MAX, &text, &unreadable))
-            load_add_feature(registry, below, &text);
+            (void)load_add_feature(registry, below, &text); /* it keeps the problem */
         else
             feature_registry_add_unreadable(registry, below, unreadable.text);
         sim_text_free(&text);

@@ -50,7 +50,7 @@ bool outside_has_made(const sim_engine *engine, const trace_header *header);
 bool outside_of_trace(const char *path, const trace_header *header);
 
 /* Reads --engine-log and --engine-timeout.  `option` is the place of the first row. */
-int outside_read_settings(const char *command, const cmd_args *args, int option);
+[[nodiscard]] int outside_read_settings(const char *command, const cmd_args *args, int option);
 /* Uses this engine, and frees the name of the one before it.  So two builds can share a name. */
 void outside_switch(const sim_engine *engine);
 

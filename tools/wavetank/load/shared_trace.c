@@ -74,8 +74,7 @@ static void list_local_files(const char *text, const files_list *logs, files_lis
         sim_text_clear(&file);
         trace_out *json = trace_out_new(trace_text_sink(&file));
         trace_out_json_inside(json, logs->at[i], strlen(logs->at[i]));
-        trace_out_flush(json);
-        trace_out_free(json);
+        trace_out_close_text(json);
         add_if_local(trace_or_empty(file.at), out);
     }
     sim_text_free(&file);
@@ -170,8 +169,7 @@ static bool cut_library_text(sim_text *text, const char *key, const data_folders
     const bool has_changed = copied != text->at;
     if (has_changed)
         trace_out_put(out, copied);
-    trace_out_flush(out);
-    trace_out_free(out);
+    trace_out_close_text(out);
     if (has_changed)
         sim_text_set(text, changed.at);
     sim_text_free(&changed);

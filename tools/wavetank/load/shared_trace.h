@@ -17,8 +17,9 @@ typedef struct shared_logs { /* of an import; otherwise zero */
 } shared_logs;
 
 /* Appends the trace.  False, with nothing appended: it has no such paths. */
-bool shared_trace_write(const sim_text *bytes, const shared_logs *logs, sim_text *out);
+[[nodiscard]] bool shared_trace_write(const sim_text *bytes, const shared_logs *logs,
+                                      sim_text *out);
 /* As load_typed_trace(), for pictures and pages.  `file` may be NULL; it gets the text. */
-trace *shared_trace_load(const char *path, sim_text *file, int *code);
+[[nodiscard]] trace *shared_trace_load(const char *path, sim_text *file, int *code);
 
 #endif

@@ -47,15 +47,16 @@ bool binding_find_engines(sim_text *engines);
 /* NULL if there is none, as for C. */
 const binding_layout *binding_layout_named(const char *name);
 /* Adds the license of Wavetank under this path.  binding_add_files() does that too. */
-bool binding_add_license(const char *engines, const char *path, file_set *files,
-                         files_error *error);
+[[nodiscard]] bool binding_add_license(const char *engines, const char *path, file_set *files,
+                                       files_error *error);
 /* The layout that a folder's lock file names; NULL if that is missing or lists no file. */
 const binding_layout *binding_layout_of(const char *folder);
 /* Adds the files of this version, and last the lock file that lists them.  `upgraded` is the
  * existing folder that they are for, or NULL for a new one.  `module` is needed only by a
  * layout that is in a Go module. */
-bool binding_add_files(const binding_layout *layout, const char *engines, const char *upgraded,
-                       const go_module *module, file_set *files, files_error *error);
+[[nodiscard]] bool binding_add_files(const binding_layout *layout, const char *engines,
+                                     const char *upgraded, const go_module *module,
+                                     file_set *files, files_error *error);
 
 /* Whether two texts differ at most in their line ends and in a byte order mark. */
 bool binding_texts_are_equal(const sim_text *a, const sim_text *b);

@@ -31,8 +31,8 @@ typedef struct file_set_options {
 
 /* Adds the file `from` as `to`, or the files below the folder `from` below `to`, which may be
  * "".  Hidden files and the output of builds and runs are left out. */
-bool file_set_add(file_set *set, const char *from, const char *to, const file_set_options *how,
-                  files_error *error);
+[[nodiscard]] bool file_set_add(file_set *set, const char *from, const char *to,
+                                const file_set_options *how, files_error *error);
 /* Returns a new empty file.  The pointer is valid until the next addition. */
 file_set_file *file_set_create(file_set *set, const char *path);
 /* Applies replacements, which end with {0}, to a file's text. */
@@ -42,7 +42,7 @@ void file_set_remove(file_set *set, const char *path);
 /* NULL if there is none. */
 const file_set_file *file_set_find(const file_set *set, const char *path);
 /* Writes all into a new folder.  After a failure nothing of it remains. */
-bool file_set_write(const file_set *set, const char *folder, files_error *error);
+[[nodiscard]] bool file_set_write(const file_set *set, const char *folder, files_error *error);
 void file_set_free(file_set *set);
 
 #endif

@@ -50,8 +50,7 @@ void page_add_scenario(page *p, const char *path, const char *title, const char 
     trace_out_char(o, ',');
     put_text(o, "text", text, len);
     trace_out_char(o, '}');
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
 }
 
 /* The page's debugger reads the trace itself.  A rerun of its scenario would not do for another
@@ -74,9 +73,9 @@ void page_add_run(page *p, const trace *t, const sim_text *file)
     line_effects effects;
     line_effects_of_trace(t, load_from_header(&parsed, &t->header) ? parsed.scenario : NULL,
                           &effects);
-    trace_export_page(t, 0, add_document(p));
+    const bool is_whole = trace_export_page(t, 0, add_document(p));
     /* The export cannot parse a scenario, so the effects are added to its object here. */
-    assert(p->documents.at[p->documents.len - 1] == '}');
+    assert(is_whole && p->documents.at[p->documents.len - 1] == '}');
     p->documents.len--;
     trace_out *o = trace_out_new(trace_text_sink(&p->documents));
     trace_out_put(o, ",\"effects\":");
@@ -88,8 +87,7 @@ void page_add_run(page *p, const trace *t, const sim_text *file)
     if (p->wasm.len && t->events_n <= DEBUGGED_EVENTS_MAX)
         put_trace(o, t, file);
     trace_out_char(o, '}');
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
     line_effects_free(&effects);
     load_free(&parsed);
 }
@@ -113,8 +111,7 @@ static void put_data(const page *p, trace_sink sink)
     trace_out_put(o, ",\"documents\":[");
     trace_out_bytes(o, p->documents.at ? p->documents.at : "", p->documents.len);
     trace_out_put(o, "]}");
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
 }
 
 bool page_write(const page *p, trace_sink sink)
@@ -141,7 +138,7 @@ bool page_of_trace(const trace *t, trace_sink sink)
 {
     page p = {0};
     if (!trace_is_recording(t) && t->complete && strcmp(t->footer.result, "passed") != 0)
-        page_load_wasm(&p, &(files_error){0}); /* without it, the page still shows the run */
+        (void)page_load_wasm(&p, &(files_error){0}); /* the run is shown without it */
     page_add_run(&p, t, NULL);
     const bool good = page_write(&p, sink);
     page_free(&p);

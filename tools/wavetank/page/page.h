@@ -21,18 +21,18 @@ typedef struct page {   /* zero-initialised is empty */
 } page;
 
 /* Call it before anything is added.  False: wavetank.wasm exists and cannot be read. */
-bool page_load_wasm(page *p, files_error *error);
+[[nodiscard]] bool page_load_wasm(page *p, files_error *error);
 
 void page_add_scenario(page *p, const char *path, const char *title, const char *text,
                        size_t len);
 /* file: the bytes that the trace was read from, or NULL.  The debugger needs them for a
  * recording. */
 void page_add_run(page *p, const trace *t, const sim_text *file);
-bool page_write(const page *p, trace_sink sink);
+[[nodiscard]] bool page_write(const page *p, trace_sink sink);
 void page_free(page *p);
 
 /* The explorer of one run.  Only a failed run gets the WebAssembly, which is most of a page. */
-bool page_of_trace(const trace *t, trace_sink sink);
+[[nodiscard]] bool page_of_trace(const trace *t, trace_sink sink);
 
 /* What is the same in every page, before and behind the data and the WebAssembly: written by
  * template.py. */

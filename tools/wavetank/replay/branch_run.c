@@ -144,13 +144,12 @@ bool branch_run_prepare(const trace *stored, branch_run *out, sim_text *error)
     if (!use_engine(header, error))
         return false;
     load parsed;
-    load_from_header(&parsed, header);
+    const bool valid = load_from_header(&parsed, header);
     *out = (branch_run){.scenario = parsed.scenario,
                         .options.over = branch_run_overrides(stored),
                         .last_seq = run_limit_of_trace(stored)};
     parsed.scenario = NULL;
     out->options.awaited = branch_run_awaited(stored);
-    const bool valid = !parsed.diags.errors;
     if (!valid) {
         sim_text_put(error, "the trace's scenario cannot be run: ");
         branch_describe_mistake(&parsed.diags.at[0], error);

@@ -42,7 +42,7 @@ bool branches_resume(branches *b, uint64_t seq, sim_text *error);
 /* Removes the newest step, which must exist, and frees its trace. */
 void branches_undo(branches *b);
 /* Appends the branch's scenario to out. Without a branch, it ends at the step of event seq. */
-bool branches_write(branches *b, uint64_t seq, sim_text *out, sim_text *error);
+[[nodiscard]] bool branches_write(branches *b, uint64_t seq, sim_text *out, sim_text *error);
 /* Frees all steps and the rerun. */
 void branches_free(branches *b);
 

@@ -13,11 +13,11 @@ int debugger_choose(debugger *d, const char *kind, const char *word, size_t len,
 int debugger_choose_node(debugger *d, const char *word, size_t len);
 /* How often to do something: a number from 1, or 1 for "".  False: the answer has the mistake.
  */
-bool debugger_parse_count(debugger *d, const char *text, uint64_t *count);
+[[nodiscard]] bool debugger_parse_count(debugger *d, const char *text, uint64_t *count);
 /* "12", or "x.scenario:12" as in gdb. */
-bool debugger_parse_line(const char *text, uint64_t *line);
+[[nodiscard]] bool debugger_parse_line(const char *text, uint64_t *line);
 /* "#7", "message #7" or "message 7". */
-bool debugger_parse_message(const char *text, uint64_t *id);
+[[nodiscard]] bool debugger_parse_message(const char *text, uint64_t *id);
 /* Whether the event sends, copies, holds, delivers or drops the message. */
 bool debugger_is_about_message(const trace_event *e, uint64_t id);
 /* Whether the trace has the message.  If not, the answer says so. */

@@ -8,7 +8,7 @@ typedef struct event_place {
     bool is_time;
 } event_place;
 
-bool event_place_parse(const char *text, event_place *out);
+[[nodiscard]] bool event_place_parse(const char *text, event_place *out);
 /* For a time, the last event until then, and the first one from then on.  The result may be 0,
  * or lie beyond the trace. */
 uint64_t event_place_last(const trace *t, event_place place);

@@ -16,7 +16,7 @@ typedef struct line_editor {
 } line_editor;
 
 /* False: the user pressed Escape or Ctrl-C. */
-bool line_editor_read(line_editor *editor, const char *question, sim_text *line);
+[[nodiscard]] bool line_editor_read(line_editor *editor, const char *question, sim_text *line);
 /* Call it before terminal_close(). */
 void line_editor_free(line_editor *editor);
 

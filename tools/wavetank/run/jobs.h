@@ -193,7 +193,7 @@ void results_json(const run_row *rows, size_t n, uint64_t us, int code, sim_text
 /* Compares the bytes of a trace with GOLDEN/NAME.trace.jsonl, or for --text the summary of t
  * with GOLDEN/NAME.summary.txt, or rewrites that.  False when it is missing or differs, which
  * `out` then says, or cannot be read or written: then *error, empty before, says why. */
-bool golden_check(const run_settings *s, const load_name *name, const trace *t,
-                  const sim_text *bytes, run_result *out, files_error *error);
+[[nodiscard]] bool golden_check(const run_settings *s, const load_name *name, const trace *t,
+                                const sim_text *bytes, run_result *out, files_error *error);
 
 #endif

@@ -313,14 +313,14 @@ static bool write_whole(const char *out, const char *path, const outputs_export 
     ticker_start("writing", path, NULL);
     bool made = is->whole(t, files_stream_sink(&stream));
     ticker_stop();
-    if (made)
-        files_stream_close(&stream);
-    else
+    if (!made)
         files_stream_discard(&stream);
+    else if (files_stream_close(&stream))
+        return true;
     *error = stream.error;
-    if (!made && !stream.failed)
+    if (!stream.failed)
         snprintf(error->text, sizeof error->text, "cannot write %.900s", path);
-    return made && !stream.failed;
+    return false;
 }
 
 /* ---- diagrams: one file for each section ------------------------------------------------ */

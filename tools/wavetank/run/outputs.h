@@ -31,12 +31,12 @@ typedef struct outputs { /* what the command line asks for, and the files that c
 
 /* Takes it from the command line, by the table that that was read with. Returns false
  * after it has reported a mistake. */
-bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args);
+[[nodiscard]] bool outputs_read(outputs *o, const cmd_option *options, const cmd_args *args);
 void outputs_want(outputs *o, const outputs_export *is);
 /* Appends what --text prints; nothing if the options select no event. */
 void outputs_put_text(const outputs *o, trace *t, sim_text *out);
 /* Lets other programs do their part, and prints where all is unless quiet. */
-int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet);
+[[nodiscard]] int outputs_finish(outputs *o, const char *out, size_t traces_n, bool quiet);
 void outputs_free(outputs *o);
 
 /* OUT/KIND/NAME + suffix. */
@@ -46,13 +46,15 @@ void outputs_path(const char *out, const char *kind, const char *name, const cha
  * trace that no scenario made, its file's name.  Never outside of OUT. */
 void outputs_name(const trace *t, const char *path, sim_text *name);
 /* Makes it of a trace and adds the paths to written.  Files of an earlier trace go. */
-bool outputs_write(const char *out, const char *name, const trace *t, const outputs_export *is,
-                   files_list *written, files_error *error);
+[[nodiscard]] bool outputs_write(const char *out, const char *name, const trace *t,
+                                 const outputs_export *is, files_list *written,
+                                 files_error *error);
 /* The same with options for pictures; NULL: the usual.  `removed` gets the paths of the
  * sections and pages that no longer exist, unless it is NULL. */
-bool outputs_write_with(const char *out, const char *name, const trace *t,
-                        const outputs_export *is, const trace_picture_options *options,
-                        files_list *written, files_list *removed, files_error *error);
+[[nodiscard]] bool outputs_write_with(const char *out, const char *name, const trace *t,
+                                      const outputs_export *is,
+                                      const trace_picture_options *options, files_list *written,
+                                      files_list *removed, files_error *error);
 /* Removes what was made of an earlier trace.  Unless `renewed` is NULL, its exports
  * and the metadata stay, because they are about to be replaced. */
 void outputs_remove(const char *out, const char *name, const outputs *renewed,

@@ -68,7 +68,6 @@ void results_json(const run_row *rows, size_t n, uint64_t us, int code, sim_text
     sim_text_char(&head, '}');
     trace_out_put(o, head.at);
     put_numbers(o, expects, us, code);
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
     sim_text_free(&head);
 }

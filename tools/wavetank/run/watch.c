@@ -26,7 +26,9 @@ static uint64_t hash_contents(const run_watch *watch)
     run_order_files_existing(&watch->order_files, &written);
     for (int i = 0; i < watch->paths_n; i++) {
         files_list found = {0};
-        files_walk(watch->paths[i], ".scenario", &found, &error);
+        if (!files_walk(watch->paths[i], ".scenario", &found,
+                        &error)) /* that is a change too */
+            hash = sim_hash_bytes(hash, error.text, strlen(error.text));
         for (size_t k = 0; k < found.n; k++)
             if (!run_order_files_include(&written, found.at[k]))
                 hash = sim_hash_bytes(hash, found.at[k], strlen(found.at[k]));
@@ -42,7 +44,8 @@ void run_watch_begin(run_watch *watch, const load_list *scenarios, const char *f
         run_order_files_list(found, scenarios, &watch->order_files);
     for (size_t i = 0; i < scenarios->n; i++) {
         load loaded;
-        load_scenario(&loaded, scenarios->at[i].path.at, NULL);
+        /* The files of a scenario with mistakes are watched too. */
+        (void)load_scenario(&loaded, scenarios->at[i].path.at, NULL);
         for (size_t k = 0; k < loaded.read.n; k++)
             if (!files_list_has(&watch->files, loaded.read.at[k]))
                 files_list_add(&watch->files, loaded.read.at[k]);
