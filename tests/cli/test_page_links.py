@@ -1,6 +1,7 @@
 """A link of the playground shows its sender's verdict at its sender's event."""
 
 import json
+from pathlib import Path
 
 import pytest
 from harness import ROOT
@@ -168,3 +169,12 @@ def test_a_link_that_was_cut_short_says_so(t):
         assert b.value("$('status').innerText").startswith("cannot open this link is incomplete")
     b.value("choose(0)")
     b.wait(f"{RESULT} === 'passed' && !$('scenario').hidden")
+
+
+def test_a_link_of_release_0_16_opens_at_its_event(t):
+    frozen = Path(ROOT, "tests/compat/frozen/90d6c579")
+    b = playground(t, "cluster 1\n")
+    show(t, b, "page.html", (frozen / "link.txt").read_text("ascii").strip())
+    assert b.value(TEXT) == (frozen / "stale.scenario").read_text("utf-8")
+    assert b.value(RESULT) == "violation"
+    assert b.value("at") == 40

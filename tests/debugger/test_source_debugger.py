@@ -52,7 +52,8 @@ def at(events, **fields):
 
 
 def greeting_only(t, **fields):
-    greeting = {"protocol": 1, "cannot": [], "name": "idle", "messages": {"RequestVote": {}}} | fields
+    greeting = {"protocol": 1, "cannot": [], "name": "idle", "messages": {"RequestVote": {}}}
+    greeting |= fields
     t.write("idle.sh", f"read x; echo '{json.dumps(greeting)}'; read x; exit 1\n")
     return "sh idle.sh"
 

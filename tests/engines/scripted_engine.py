@@ -17,7 +17,6 @@ GREETING = {
     "protocol": 1,
     "name": "scripted",
     "can": ["snapshot", "change"],
-    "cannot": ["standard_messages"],
     "messages": {"RequestVote": {}, "RequestVoteReply": {"granted": "yesno"}},
 }
 TAKE_AN_ANSWER = ("timer", "propose", "change", "transfer")
@@ -32,6 +31,9 @@ def serve(script: dict[str, Any]) -> None:
         answer: dict[str, Any] = {}
         if call["call"] == "hello":
             answer = GREETING | script["greeting"]
+            # A script plays only a part of Raft, so these checks are off unless it asks for them.
+            off = [word for word in ("standard_messages", "answers") if word not in answer["can"]]
+            answer.setdefault("cannot", off)
         elif call["call"] == "start":
             answer = {"do": [TIMER]}
         elif call["call"] == "snapshot" and not (answers and answers[0].get("call") == "snapshot"):

@@ -25,7 +25,8 @@ LOG = (
 )
 ENGINE = """while read -r line; do
     case $line in
-    *'"call":"hello"'*) echo '{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{}}' ;;
+    *'"call":"hello"'*)
+        echo '{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{}}' ;;
     *) echo '{}' ;;
     esac
 done

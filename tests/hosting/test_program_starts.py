@@ -10,7 +10,8 @@ until mkdir process$number 2>/dev/null; do number=$((number + 1)); done
 while read -r line; do
     echo "$line" >>calls$number
     case $line in
-    *'"hello"'*) echo '{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{}}'; eval "$GREETED" ;;
+    *'"hello"'*) echo '{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{}}'
+        eval "$GREETED" ;;
     *'"start"'*) eval "$FAULT"; echo '{}' ;;
     *) echo '{}' ;;
     esac

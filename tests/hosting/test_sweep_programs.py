@@ -12,7 +12,8 @@ echo >>starts
 while read -r line; do
     answer='{}'
     case $line in
-    *'"hello"'*) answer='{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{},"reset":true}' ;;
+    *'"hello"'*)
+        answer='{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{},"reset":true}' ;;
     *'"reset"'*) was_reset=yes ;;
     *'"start"'*) echo >>plays; eval "$FAULT" ;;
     esac

@@ -31,7 +31,8 @@ for line in sys.stdin:
     call = json.loads(line)["call"]
     if call == "timer":
         sys.exit(1)
-    answers = {"hello": {"protocol": 1, "cannot": [], "name": "failing", "messages": {"RequestVote": {}}},
+    answers = {"hello": {"protocol": 1, "cannot": [], "name": "failing",
+                         "messages": {"RequestVote": {}}},
                "start": {"role": "follower", "do": [{"do": "timer", "timer": "election"}]}}
     print(json.dumps(answers.get(call, {})), flush=True)
 """

@@ -20,7 +20,7 @@ for line in sys.stdin:
     call = json.loads(line)
     name, node, out = call["call"], call.get("node"), {}
     if name == "hello":
-        out = {"protocol": 1, "cannot": [], "name": "mock", "version": "1", "messages": {}, "can": []}
+        out = {"protocol": 1, "name": "mock", "version": "1", "messages": {}, "cannot": []}
     elif name == "start":
         open("flags", "a").write(str(call.get("log", False)) + " ")
     elif name == "timer":

@@ -25,7 +25,8 @@ TIMER = {"do": "timer", "timer": "election"}
 for call in map(json.loads, sys.stdin):
     answer = {}
     if call["call"] == "hello":
-        answer = {"protocol": 1, "cannot": [], "name": "silent", "messages": {"RequestVote": {"last": "entry"}}}
+        answer = {"protocol": 1, "cannot": [], "name": "silent",
+                  "messages": {"RequestVote": {"last": "entry"}}}
     elif call["call"] == "start":
         answer = {"term": call["disk"]["term"], "vote": call["disk"]["vote"], "do": [TIMER]}
     elif call["call"] == "receive" and sys.argv[1]:

@@ -11,7 +11,7 @@ import json, sys
 for line in sys.stdin:
     call, out = json.loads(line)["call"], {"do": []}
     if call == "hello":
-        out = {"protocol": 1, "cannot": [], "name": "mock", "version": "1", "messages": {}, "can": []}
+        out = {"protocol": 1, "name": "mock", "version": "1", "messages": {}, "cannot": []}
     elif call == "start":
         out = {"do": [{"do": "timer", "timer": "election"}], "role": "follower", "term": 0}
     elif call == "timer":

@@ -15,8 +15,9 @@ from typing import Any
 
 SCRIPT = Path(sys.argv[1]).resolve()
 PLAN = json.loads(SCRIPT.read_text("utf-8"))
-GREETING = {"protocol": 1, "cannot": [], "name": "scripted", "version": "1", "messages": {"Ping": {}},
-            "can": ["own_files", "syncs"], **PLAN.get("greeting", {})}
+GREETING = {"protocol": 1, "name": "scripted", "version": "1", "messages": {"Ping": {}},
+            "can": ["own_files", "syncs"], "cannot": ["standard_messages"],
+            **PLAN.get("greeting", {})}
 actions: list[dict[str, Any]] = []
 folders: dict[str, str] = {}
 kept: dict[str, Any] = {}

@@ -7,7 +7,8 @@ for line in sys.stdin:
     call = json.loads(line)
     answer: dict[str, object] = {}
     if call["call"] == "hello":
-        answer = {"protocol": 1, "cannot": [], "name": "seeded", "version": "1", "messages": {"Ping": {}}}
+        answer = {"protocol": 1, "cannot": [], "name": "seeded", "version": "1",
+                  "messages": {"Ping": {}}}
     elif call["call"] == "start":
         wait = 1 + call["seed"] % 10**9
         answer = {"do": [{"do": "timer", "timer": "election", "min": wait, "max": wait}]}
