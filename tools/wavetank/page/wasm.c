@@ -39,6 +39,12 @@ static trace_sink start_answer(void)
     return trace_text_sink(&answer);
 }
 
+static void put_page(trace_out *o, const trace *t, uint32_t width)
+{
+    const bool is_whole = trace_out_flush(o) && trace_export_page(t, width, o->sink);
+    assert(is_whole && "the answer is a text");
+}
+
 /* ---- one run ---------------------------------------------------------------------------- */
 
 /* Whether the run has used up the time that the page gives it. */
@@ -284,8 +290,7 @@ EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const ch
         .record = TRACE_TYPED,
         .stop = &l.reached,
     };
-    const trace_sink sink = start_answer();
-    trace_out *o = trace_out_new(sink);
+    trace_out *o = trace_out_new(start_answer());
     trace_out_char(o, '{');
     sim_text_clear(&ran_combination);
     scenario *s = scenario_parse(path, text, len, NULL, NULL, &mistakes);
@@ -305,14 +310,12 @@ EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const ch
         line_effects_write_json(&effects, o);
         line_effects_free(&effects);
         trace_out_put(o, ",\"run\":");
-        trace_out_flush(o);
-        trace_export_page(r.trace, width, sink);
+        put_page(o, r.trace, width);
         wasm_debugger_take(&r, ran_combination.at, hidden_bugs_n);
     }
     scenario_free(s);
     trace_out_char(o, '}');
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
     scenario_diagnostics_free(&mistakes);
 }
 
@@ -349,8 +352,7 @@ EXPORT(void, page_reruns, void)
 {
     rerun_result found;
     const run *r = wasm_debugger_rerun(&found);
-    const trace_sink sink = start_answer();
-    trace_out *o = trace_out_new(sink);
+    trace_out *o = trace_out_new(start_answer());
     trace_out_char(o, '{');
     if (r) {
         const char *changes[TRACE_REMEDIES_MAX];
@@ -363,8 +365,7 @@ EXPORT(void, page_reruns, void)
         r->trace->reruns = NULL;
     }
     trace_out_char(o, '}');
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
 }
 
 /* Makes a stored trace the last run: {"problem": why that is impossible}, or else {}.  With a
@@ -373,8 +374,7 @@ EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, 
 {
     trace_error error;
     trace *t = trace_read(bytes, len, &error);
-    const trace_sink sink = start_answer();
-    trace_out *o = trace_out_new(sink);
+    trace_out *o = trace_out_new(start_answer());
     trace_out_char(o, '{');
     if (t && trace_is_recording(t))
         trace_mark_violation(t);
@@ -383,20 +383,20 @@ EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, 
         trace_out_json_text(o, error.text);
     } else if (width) {
         trace_out_put(o, "\"run\":");
-        trace_out_flush(o);
-        trace_export_page(t, width, sink);
+        put_page(o, t, width);
     }
     if (t)
         wasm_debugger_take(&(run){.trace = t}, combination, 0);
     trace_out_char(o, '}');
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
 }
 
 /* A part of the last run; see trace_export_selection(). */
 EXPORT(void, page_select, const char *what, uint32_t width)
 {
-    trace_export_selection(wasm_debugger_trace(), what, width, start_answer());
+    const bool is_whole =
+        trace_export_selection(wasm_debugger_trace(), what, width, start_answer());
+    assert(is_whole && "the answer is a text");
 }
 
 /* A command of the debugger, at event seq of the last run: {"text": its answer, "seq": the
@@ -411,8 +411,7 @@ EXPORT(void, page_command, char *line, uint32_t seq)
     put_number(o, "focus", focus);
     put_number(o, "seq", place);
     trace_out_char(o, '}');
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
 }
 
 /* The trace as `wavetank run` writes it; name: of the scenario, as it stands there. */
@@ -482,8 +481,7 @@ EXPORT(void, page_words, void)
     for (uint32_t i = 0; (c = scenario_row(scenario_commands, i, &group)); i++)
         put_row(o, (const char *const[]){group, c->name, c->forms, c->summary}, 4);
     trace_out_put(o, "]}");
-    trace_out_flush(o);
-    trace_out_free(o);
+    trace_out_close_text(o);
 }
 
 /* ---- memory ----------------------------------------------------------------------------- */
