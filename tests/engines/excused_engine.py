@@ -38,6 +38,7 @@ if "rests_learner" in VARIANTS:
 if "hides_entries" in VARIANTS:
     del GREETING["messages"]["AppendEntries"]["entries"]
     del GREETING["messages"]["AppendEntriesReply"]["match"]
+    GREETING.update(cannot=["standard_messages"])
 if "hides_prev" in VARIANTS:
     del GREETING["messages"]["AppendEntries"]["prev"]
 DEMOTED = {"voters": ["n1", "n2"], "learners": ["n3"]}

@@ -29,6 +29,7 @@ MESSAGES = GREETING["messages"]
 GREETING.update(name="habits", modes=[], settings=[])
 if "pulls" in VARIANTS:
     MESSAGES.update({new: MESSAGES.pop(old) for old, new in PULLED.items()}, Begin={})
+    GREETING.update(cannot=["standard_messages"])
 if "rests" in VARIANTS:
     MESSAGES.update(PreVote={"last": "entry"}, PreVoteReply={"granted": "yesno"})
     GREETING.update(can=["pre_vote"], always_pre_vote=True, always_guards_leader=True)

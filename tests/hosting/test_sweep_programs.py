@@ -13,7 +13,7 @@ while read -r line; do
     answer='{}'
     case $line in
     *'"hello"'*)
-        answer='{"protocol":1,"cannot":[],"name":"idle","version":"1","messages":{},"reset":true}' ;;
+        answer='{"protocol":1,"cannot":[],"name":"idle","messages":{},"reset":true}' ;;
     *'"reset"'*) was_reset=yes ;;
     *'"start"'*) echo >>plays; eval "$FAULT" ;;
     esac
