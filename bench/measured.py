@@ -1,7 +1,5 @@
 """Runs `wavetank run --measure`, and reads its values."""
 
-from __future__ import annotations
-
 import csv
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Repeats two experiments of the thesis, and measures what `run --measure` costs."""
 
-from __future__ import annotations
-
 import os
 import re
 import resource

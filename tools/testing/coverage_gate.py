@@ -6,8 +6,6 @@ SUMMARY is the output of `gcovr --json-summary`. With BLESS=1, the thresholds ar
 from it. FAST_SUMMARY is that of the fast cases alone, which must reach most of the same lines.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re
