@@ -9,13 +9,23 @@ import socket
 import subprocess
 import sys
 import time
-from contextlib import ExitStack
+from contextlib import suppress
 from pathlib import Path
 
 from compare_leaders import Leaders, differences, show_that_it_can_fail, single_log_differences
 
 NAMES = ("s1", "s2", "s3")
 ELECTION_LIMIT_S = 60
+# Below the ports that Linux hands out, so no connection takes that of a server that is down.
+PORTS = iter(range(23000, 32000))
+
+
+def free_url() -> str:
+    """No two calls give the same port."""
+    for port in PORTS:
+        with suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return f"http://127.0.0.1:{port}"
+    raise SystemExit("there is no free port")
 
 
 class Cluster:
@@ -26,14 +36,8 @@ class Cluster:
         self.options = options
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.reported: Leaders = set()
-        with ExitStack() as sockets:
-
-            def free_url() -> str:
-                listener = sockets.enter_context(socket.create_server(("127.0.0.1", 0)))
-                return f"http://127.0.0.1:{listener.getsockname()[1]}"
-
-            self.peer_urls = {name: free_url() for name in NAMES}
-            self.client_urls = {name: free_url() for name in NAMES}
+        self.peer_urls = {name: free_url() for name in NAMES}
+        self.client_urls = {name: free_url() for name in NAMES}
         self.advertised_urls = self.peer_urls  # a test may put proxies in between
         self.ids: dict[str, int] = {}
 
