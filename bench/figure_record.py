@@ -31,7 +31,7 @@ def record(name: str, *cells: str, sample: str = "", findings: Iterable[str] = (
     Tests and checks also run the benchmarks, with fewer runs or with a debug build.  So this does
     nothing unless bench/run or a soak has named a file."""
     if path := os.environ.get("WAVETANK_FIGURES"):
-        head = ["git", "-C", Path(__file__).parent, "rev-parse", "--short=12", "HEAD"]
+        head = ["git", "-C", str(Path(__file__).parent), "rev-parse", "--short=12", "HEAD"]
         figure = {
             "name": name,
             "value": " | ".join(cells),

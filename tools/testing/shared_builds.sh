@@ -6,7 +6,7 @@
 # it writes only to $WORK and to folders that no other check uses.  The functions need_… below make
 # a shared build once in a run, and .ci/release fails if a check changes it afterwards.
 # A line such as `# minutes: 20` in a check's opening comment lets the longest start first.
-source "$(dirname "${BASH_SOURCE[0]}")/../common.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/../../tools/common.sh"
 source tools/testing/builds.sh
 
 CACHE=${WAVETANK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/wavetank}
