@@ -73,14 +73,15 @@ is_older() { [ "$(printf '%s\n' "$1" "$2" | sort -V | head -n 1)" != "$2" ]; } #
 # compiler_fault COMMAND : prints why this compiler cannot build Wavetank, or nothing if it can.
 # shellcheck disable=SC2086 # COMMAND and CFLAGS may have several words
 compiler_fault() {
-    local name=GCC wanted=16 found
+    local name=GCC wanted=16 found folders
     found=$(version $1 --version)
     case $($1 --version 2>/dev/null) in *clang*) name=clang wanted=22 ;; esac
     if [ -z "$found" ]; then
         echo "there is no $1"
     elif is_older "$found" $wanted; then
         echo "$1 is $name $found"
-    elif [ -d /usr/include ] && [[ $($1 ${CFLAGS-} -E -v -x c /dev/null 2>&1) != *' /usr/include'* ]]; then
+    elif [ -d /usr/include ] && folders=$($1 ${CFLAGS-} -E -v -x c /dev/null 2>&1) &&
+        [[ $folders != *' /usr/include'* ]]; then
         echo "$1 does not see the system's headers in /usr/include"
     fi
 }
@@ -111,18 +112,23 @@ is_outdated() {
 # check_toolchain FOLDER : ends the script with one message, unless a compiler and Python are there
 # to build in this folder.  A folder that is in order keeps its compiler, whatever `cc` is.
 check_toolchain() {
-    local compiler='' python
+    local compiler='' python usual
+    usual=$(command -v cc || command -v gcc || command -v clang || echo cc)
     if [ ! -f "$1/build.ninja" ] || is_outdated "$1"; then
-        compiler=$(compiler_fault "${CC:-$(command -v cc || command -v gcc || command -v clang || echo cc)}")
+        compiler=$(compiler_fault "${CC:-$usual}")
     fi
     python=$(python_fault python3)
     [ -n "$compiler$python" ] || return 0
     {
         [ -z "$compiler" ] || echo "Wavetank needs GCC 16 or clang 22, but $compiler."
         [ -z "$python" ] || echo "Wavetank needs Python 3.15, but $python."
-        echo "On Linux with glibc, get GCC and Python from conda-forge by running this in $ROOT:"
-        [ -z "$compiler" ] || [ -z "${CC-}" ] || echo "   unset CC"
-        echo "   ./tools/toolchain"
+        if [ -z "$python$(compiler_fault "$usual")" ]; then
+            printf '%s\n' "$usual will do, so run this:" "   unset CC"
+        else
+            echo "On Linux with glibc, get GCC and Python from conda-forge by running this in $ROOT:"
+            [ -z "$compiler" ] || [ -z "${CC-}" ] || echo "   unset CC"
+            echo "   ./tools/toolchain"
+        fi
     } >&2
     die "nothing was installed or built; see docs/tutorial/install.md"
 }

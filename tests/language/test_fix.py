@@ -208,3 +208,9 @@ def test_the_editor_offers_the_same(t):
     assert [e["newText"] for e in edits] == ["crash n2", "spare n4\n"]
     assert places == [[(1, 2), (1, 9)], [(1, 0), (1, 0)]]
     assert [a["title"] for a in later["result"]] == ["Insert 'spare n4'"]
+
+
+def test_a_correction_that_makes_the_text_look_foreign_is_still_printed(t):
+    """The shorter word moves the last byte into the part by which an encoding is recognized."""
+    t.write("a.scenario", b"cluster 3\nelecct n1\n#\001 xxxxx caf\351\n")
+    t.wavetank("check", "--fix", "a.scenario").expect(2, out="+elect n1")

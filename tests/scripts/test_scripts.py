@@ -88,7 +88,15 @@ def test_the_compiler_is_that_of_the_variable_or_else_that_of_the_toolchain(t):
     script(t, "-c", command, CC="mine -g").expect(0)
     stub(t, "build-toolchain/bin/cc", STUBS["cc"])
     script(t, "-c", command).expect(0)
-    script(t, "-c", command, CC="gone").expect(4, err=["there is no gone", "   unset CC\n"])
+    script(t, "-c", command, CC="gone").expect(4, err=["no gone", "   unset CC\n"],
+                                               not_err="tools/toolchain")
+    stub(t, "build-toolchain/bin/cc", OLD_GCC)
+    script(t, "-c", command, CC="gone").expect(4, err="   unset CC\n   ./tools/toolchain\n")
+
+
+def test_a_wrong_flag_is_not_taken_for_a_compiler_that_is_missing(t):
+    prepare(t, cc='case $* in *-bogus*) exit 1 ;; esac; echo cc 16.2.0')
+    script(t, "-c", "source tools/common.sh; check_toolchain build", CFLAGS="-bogus").expect(0)
 
 
 @pytest.mark.slow

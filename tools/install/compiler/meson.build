@@ -1,7 +1,7 @@
 # The compiler's warnings and levels of optimization, for the whole tree.
 cc = meson.get_compiler('c')
 if cc.get_id() == 'gcc' and cc.version().version_compare('<16')
-  error('Wavetank needs GCC 16, and this is @0@; see docs/tutorial/install.md'.format(cc.version()))
+  error('Wavetank needs GCC 16, and this build folder has @0@; see docs/tutorial/install.md'.format(cc.version()))
 endif
 # Meson's option c_std has the value c23 only from 1.4 on.
 add_project_arguments('-std=c23', '-D_GNU_SOURCE',

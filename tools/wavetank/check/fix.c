@@ -6,7 +6,6 @@
 #include "tools/wavetank/io/write.h"
 #include "tools/wavetank/load/load.h"
 
-#include <assert.h>
 #include <string.h>
 
 static bool correct_once(const char *path, feature_registry *registry, sim_text *text)
@@ -23,8 +22,9 @@ static void print_difference(const char *path, sim_text *before, sim_text *after
 {
     sim_decode_error error;
     sim_text difference = {0}, plain = {0};
-    const bool are_decoded = sim_text_decode(before, &error) && sim_text_decode(after, &error);
-    assert(are_decoded && "a foreign text gets no correction");
+    /* A text that looks like another encoding stays as it is, and is made plain below. */
+    (void)sim_text_decode(before, &error);
+    (void)sim_text_decode(after, &error);
     unified_diff((diff_side){path, before->at}, (diff_side){path, after->at}, /*colour=*/false,
                  &difference);
     sim_text_plain(&plain, difference.at, difference.len);
