@@ -226,6 +226,7 @@ def test_section_limits_every_format_and_keeps_the_other_files(t: Case, kind: st
 
 def test_an_engine_whose_followers_fetch_shows_the_entries(t: Case) -> None:
     source = Path(ROOT, "tests/engines/design_engine.py").read_text("utf-8")
+    source = source.replace('"cannot": []', '"cannot": ["standard_messages"]')
     source = source.replace('"AppendEntriesReply"', '"Fetch"')
     engine = t.write("engine.py", source.replace('"AppendEntries"', '"FetchReply"'))
     text = 'cluster 2\npreset elected n1\nsection "A write"\npropose n1 "add 1"\nsettle\n'
