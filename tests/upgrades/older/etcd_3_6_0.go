@@ -13,6 +13,7 @@ import (
 	old "go.etcd.io/raft/v3/old"
 	oldpb "go.etcd.io/raft/v3/oldpb"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -211,6 +212,18 @@ func (s BasicStatus) GetVote() uint64   { return s.Vote }
 func (s BasicStatus) GetCommit() uint64 { return s.Commit }
 
 func (n *RawNode) BasicStatus() BasicStatus { return BasicStatus{n.RawNode.BasicStatus()} }
+
+// Status has those getters too.
+type Status struct {
+	BasicStatus
+	Config   tracker.Config
+	Progress map[uint64]tracker.Progress
+}
+
+func (n *RawNode) Status() Status {
+	s := n.RawNode.Status()
+	return Status{BasicStatus{s.BasicStatus}, s.Config, s.Progress}
+}
 
 // Ready has nil where that of v3.6.0 has an empty value.
 type Ready struct {
