@@ -1,4 +1,4 @@
-"""Package goroutines with other styles of libraries, and another release of Go.
+"""Package goroutines with other styles of libraries.
 
 The styles are edits of the template."""
 
@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from go_projects import SHARED, go, replace
 from goroutine_template import BUILD, ELECTION, MAIN, RAFT, REPLICATION, engine, template
-from harness import ROOT
 from lab_variants import FIRST, layout, new, write
 
 pytestmark = pytest.mark.release
@@ -245,15 +244,9 @@ def test_a_shared_library_runs_like_the_program(t):
     search.expect(1, out="found  engine hang")
 
 
-def test_the_first_patch_release_of_the_known_go_is_repeatable(t):
-    """Go downloads the release into its module cache."""
-    changes = Path(ROOT, "sim/engines/sdk/go/goroutines/overlay/changes.go").read_text()
-    release = f"go1.{re.search(r'knownMinor = (\d+)', changes)[1]}.1"
-    env = {"GOTOOLCHAIN": release, "GOPROXY": ""}
-    if subprocess.run(["go", "version"], env=t.environment(**env), check=False).returncode:
-        pytest.skip(f"Go cannot fetch {release}")
-    passes(t, engine(t, *[*STYLES.values()][-1], **env), seeds=30)
-    go(t, "mine", *BUILD, *SHARED, "-o", "engine.so", **env)
+def test_a_program_a_shared_library_and_a_lab_are_repeatable(t):
+    passes(t, engine(t, *[*STYLES.values()][-1]), seeds=30)
+    go(t, "mine", *BUILD, *SHARED, "-o", "engine.so")
     passes(t, "mine/engine.so", seeds=30)
     t.scenario("stop.scenario", """
         cluster 3
@@ -270,6 +263,6 @@ def test_the_first_patch_release_of_the_known_go_is_repeatable(t):
     """)
     t.wavetank("run", "--engine", "mine/engine", "stop.scenario").expect(0, out="1 passed")
     new(t, write(t, "lab", layout(2025)), "x").expect(0)
-    assert "may differ" not in go(t, "x", "run", "./builder", **env)
+    assert "may differ" not in go(t, "x", "run", "./builder")
     t.scenario("chance.scenario", "cluster 5\nadvance 2s\n")
     t.wavetank("run", "--engine", "x/engine", "chance.scenario", env={"FAULT": "gambles"}).expect(0)

@@ -1,6 +1,6 @@
 """The template for libraries with goroutines, and Go folders inside a module.
 
-test_goroutine_styles.py has other styles of libraries and other releases of Go."""
+test_goroutine_styles.py has other styles of libraries."""
 
 import re
 import shutil
