@@ -53,6 +53,7 @@ def test_quorums_without_a_load(t, seeds):
     for seed in seeds:
         dice = random.Random(seed)
         text = f"cluster 5\nseed {seed}\noption network {('tcp', 'messages')[seed % 2]}\n"
+        text += "option election_timeout 3s..4s\n"  # so n1 leads to the end
         text += "preset elected n1\nlink n1 <-> others loss 15% latency 1ms..30ms\n"
         for request in dice.choices(['propose n1 "add 1"', 'read n1 "get"'], k=10):
             text += f"{request}\nadvance {dice.choice([3, 40, 200])}ms\n"

@@ -3,8 +3,8 @@ cc = meson.get_compiler('c')
 if cc.get_id() == 'gcc' and cc.version().version_compare('<16')
   error('Wavetank needs GCC 16, and this build folder has @0@; see docs/tutorial/install.md'.format(cc.version()))
 endif
-# Meson's option c_std has the value c23 only from 1.4 on.
-add_project_arguments('-std=c23', '-D_GNU_SOURCE',
+# The project's c_std=c2x is C23, for which Meson has no other name before 1.4.
+add_project_arguments('-D_GNU_SOURCE',
   '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wswitch-enum',
   '-Wvla', '-Wwrite-strings', '-Wundef', '-Wformat=2', '-Wno-missing-braces', language: 'c')
 if cc.get_id() == 'clang' # unlike gcc, it also warns about rows such as {"name", .field = 1}
