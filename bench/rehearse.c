@@ -37,14 +37,16 @@ static bool rehearse(bench_case c)
 }
 
 /* Random runs take the paths of faults, which the other cases never reach. */
-static void rehearse_search(uint64_t seed)
+static void rehearse_search(uint64_t seed, scenario_book *book)
 {
     static search_run run;
     run.moves_n = 0;
-    search_generator g = {.run = &run, .random = {.key = seed}, .nodes = seed % 4 ? 3 : 5};
-    g.player.cluster = sim_new(&(sim_config){.nodes = g.nodes, .seed = seed}, NULL);
-    g.player.workload = search_workload_of(NULL);
+    search_generator g = {.run = &run, .random = {.key = seed}};
+    g.nodes = (sim_id)scenario_config(scenario_book_head(book))->nodes;
+    search_player_begin(&g.player, book,
+                        sim_new(&(sim_config){.nodes = g.nodes, .seed = seed}, NULL));
     search_generate(&g);
+    search_player_free(&g.player);
     sim_free(g.player.cluster);
 }
 
@@ -53,7 +55,10 @@ int main(void)
     bool well = rehearse((bench_case){"observed", "", 3, 100000, run_observed});
     for (size_t i = 0; well && i < cluster_cases_n; i++)
         well = rehearse(cluster_cases[i]);
+    scenario_book *three = search_book_for(3), *five = search_book_for(5);
     for (uint64_t seed = 1; seed <= 2000; seed++)
-        rehearse_search(seed);
+        rehearse_search(seed, seed % 4 ? three : five);
+    scenario_book_free(three);
+    scenario_book_free(five);
     return well ? 0 : 1;
 }

@@ -34,12 +34,16 @@ bool sim_answer_will_be_lost(const sim *t, sim_id node, const char *client);
 bool sim_load_is_on(const sim *t, uint64_t command);
 bool sim_load_was_accepted(const sim *t, uint64_t command);
 
-/* While time stands still, a write is durable at once.  Between these two calls, it stays
- * pending on a slow disk, and takes its time when time flows.  If it does that next, the write
- * also stays pending on a disk whose ordinary latency is above the default. */
-void sim_writes_defer(sim *t, bool time_flows_next);
-bool sim_writes_stop_deferring(sim *t); /* returns whether a write waits */
-/* Makes those writes durable, unless their disk is held. */
-void sim_writes_complete_deferred(sim *t);
+/* While time stands still, a write is durable at once.  Between these two calls, it stays pending
+ * on a slow disk and on one whose ordinary latency is above the default, so that it takes its time
+ * when time flows. */
+void sim_writes_defer(sim *t);
+typedef struct sim_deferred {
+    sim_set nodes;
+    sim_set ordinary; /* those among them whose disk is not slow */
+} sim_deferred;
+void sim_writes_stop_deferring(sim *t, sim_deferred *add_to);
+/* Makes those writes of these nodes durable, unless their disk is held. */
+void sim_writes_complete_deferred(sim *t, sim_set nodes);
 
 #endif

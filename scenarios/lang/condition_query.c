@@ -9,11 +9,12 @@
 #include <string.h>
 
 struct scenario_query {
-    scenario *scenario; /* has no steps; owns the condition, its counters and its names */
+    scenario *scenario; /* owns the condition, its counters and its names */
     const lang_condition *condition;
     sim_engine engine; /* only its message types are used */
     lang_run run;
     uint64_t *seen; /* for lang_has_new_match() */
+    uint64_t request;
 };
 
 /* The text is parsed as a line of a scenario, so that its mistakes get the same hints. */
@@ -113,6 +114,32 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
                         .counters_end = q->scenario->counters_n};
     lang_history_init(&q->run, &q->scenario->arena);
     q->seen = sim_arena_take(&q->scenario->arena, q->condition->n * sizeof *q->seen);
+    return q;
+}
+
+scenario_query *scenario_query_of_line(const char *line, const sim *t, scenario_query_past past)
+{
+    scenario_diagnostics mistakes = {.is_lenient = true};
+    sim_text text = sim_text_formatted("cluster %u\n%s\n", (unsigned)sim_nodes(t), line);
+    lang_parser *p = lang_parser_new("", text.at, text.len, &mistakes);
+    sim_text_free(&text);
+    lang_request_named(p, past.request_name);
+    scenario_query *q = sim_alloc(sizeof *q);
+    q->scenario = lang_parse_all(p, "");
+    const bool is_valid = !mistakes.errors;
+    scenario_diagnostics_free(&mistakes);
+    if (!is_valid) {
+        scenario_query_free(q);
+        return NULL;
+    }
+    q->condition = q->scenario->steps->args->condition;
+    q->request = past.request;
+    q->run = (lang_run){.s = q->scenario,
+                        .t = (sim *)t, /* a condition only reads it */
+                        .source = &lang_simulated_source,
+                        .self = (sim *)t,
+                        .requests = &q->request,
+                        .leaders_last = past.leaders_last};
     return q;
 }
 

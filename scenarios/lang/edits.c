@@ -116,7 +116,6 @@ static scenario *parse_edited(const scenario *s, const char *combination,
     p->is_edited = true;
     p->s->is_edited = what_for != FOR_WHOLE_RUN;
     p->s->is_stored = s->is_stored;
-    p->s->runs_as_written |= s->runs_as_written && !s->tolerant; /* an edit may remove that */
     p->reports_parts = reports_parts;
     scenario *edited = lang_parse_all(p, combination);
     if (mistakes.errors && !reports_parts) {

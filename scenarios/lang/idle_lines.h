@@ -18,10 +18,6 @@
 extern "C" {
 #endif
 
-/* A comment in a finding whose failure needs a change that is sent again, or a write that
- * waits. Without it, a finding runs as written (scenario_diagnostics). */
-#define SCENARIO_RUNS_AS_USUAL "Unlike other findings, this one runs as any scenario does."
-
 typedef enum scenario_idleness {
     SCENARIO_IDLE_FAULT,   /* or a repair; it may act until the run ends */
     SCENARIO_IDLE_REFUSED, /* so it is also the likely reason for a later failure */

@@ -281,7 +281,6 @@ typedef struct lang_step {
     const lang_frame *frame;
     uint32_t section;    /* 0-based */
     uint32_t trace_line; /* the line that the trace names: of the scenario's own file */
-    bool precedes_wait;  /* only requests and remarks stand before the next wait */
 } lang_step;
 
 /* An `option` line that names nodes. */
@@ -364,10 +363,6 @@ struct scenario {
     /* It is a finding, or a text that a trace has stored or Wavetank has made.  Its author
      * cannot repair a line, so none is refused or fails for want of an effect. */
     bool is_stored;
-    /* No change is sent again and no write waits, so a finding takes the course that it was
-     * found with.  `ok` and `refused` then go by the status alone, and waits end as early as
-     * those of a search. */
-    bool runs_as_written;
     bool asks_latencies; /* of named requests */
     sim_config config;
     sim_id elected; /* preset elected; 0: none */

@@ -343,7 +343,7 @@ static void lex_long(lexer *x)
 /* Whether the `#7` before `after` belongs to a condition on messages, and is no remark on it. */
 static bool ends_message_condition(const lexer *x, const char *after)
 {
-    if (!is_in_condition(x) || x->diags->runs_as_written)
+    if (!is_in_condition(x))
         return false;
     size_t i = x->n - 1;
     while (i && !lang_has_word("message sent and or within", x->tokens[i].text))

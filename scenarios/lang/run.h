@@ -5,6 +5,7 @@
 #ifndef SCENARIOS_LANG_RUN_H
 #define SCENARIOS_LANG_RUN_H
 #include "scenarios/lang/lang.h"
+#include "sim/effects.h"
 
 /* Virtual time does not wrap, it ends: far enough from where its arithmetic would. */
 #define LANG_TIME_MAX (INT64_MAX / 8)
@@ -83,7 +84,7 @@ struct lang_run {
     bool watches_effects;
     const lang_step *last_opened;
     sim_us step_began;
-    bool has_deferred_writes; /* see sim_writes_defer() */
+    sim_deferred deferred; /* see lang_complete_writes_before() */
     sim_set faulty_disks;               /* since their last `disk … ok` */
     sim_set parted[SIM_NODES_MAX + 1]; /* the links that a `partition` has cut, until healed */
     struct lang_laid_shape *laid_shapes; /* those that no `heal` has ended (cut_shape.c) */
@@ -131,6 +132,8 @@ bool lang_step_open(lang_run *r, const lang_step *step);
 bool lang_step_close(lang_run *r, bool done);
 bool lang_step_run(lang_run *r, const lang_step *step);
 bool lang_set_failure_aside(lang_run *r);
+/* Call this between two steps.  next: NULL at the end of the run. */
+void lang_complete_writes_before(lang_run *r, const lang_step *next);
 
 /* ---- names.c ----------------------------------------------------------------------- */
 

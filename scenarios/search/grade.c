@@ -37,6 +37,7 @@ struct grader {
     sim *t;
     search_player player;
     search_wait wait;               /* the missed one, or its latest repetition */
+    scenario_query *goal;           /* its condition, while that is awaited */
     uint64_t first_write, writes_n; /* the IDs of the writes are in this range */
     uint64_t served_index;          /* of the first write that has succeeded, or 0 */
     bool is_served;
@@ -77,9 +78,17 @@ static bool has_leader(grader *g)
     return search_newest_leader(g->t) != 0;
 }
 
-static bool wait_is_over(grader *g)
+static bool goal_holds(grader *g)
 {
-    return search_wait_is_over(g->t, &g->wait);
+    return scenario_query_holds(g->goal);
+}
+
+static bool wait_ends_within(grader *g, sim_us time)
+{
+    g->goal = search_wait_condition(g->t, &g->wait);
+    const bool has_ended = comes_within(g, time, goal_holds);
+    scenario_query_free(g->goal);
+    return has_ended;
 }
 
 /* Whether an earlier attempt has had its effect meanwhile, so that the leader would refuse. */
@@ -114,9 +123,9 @@ static bool repetition_succeeds(grader *g, search_move m)
         return true;
     g->wait = search_wait_begin(g->t, &m);
     if (m.verb == MOVE_PROBE_STAY)
-        return !comes_within(g, g->wait.within, wait_is_over);
+        return !wait_ends_within(g, g->wait.within);
     g->wait.request = search_make_request(&g->player, &m);
-    return g->wait.request && comes_within(g, REPETITION_US, wait_is_over) &&
+    return g->wait.request && wait_ends_within(g, REPETITION_US) &&
            !search_wait_is_refused(g->t, &g->wait);
 }
 
@@ -148,7 +157,7 @@ static bool goal_is_reached(grader *g)
         return true;
     const search_move again = repetition_of(g->t, missed);
     if (!search_is_probe(again.verb))
-        return comes_within(g, (sim_us)REPETITIONS * REPETITION_US, wait_is_over);
+        return wait_ends_within(g, (sim_us)REPETITIONS * REPETITION_US);
     for (int i = 0; i < REPETITIONS; i++)
         if (repetition_succeeds(g, again))
             return true;
@@ -159,7 +168,7 @@ static bool goal_is_reached(grader *g)
 
 static void write_to_all(grader *g)
 {
-    const char *write = g->player.workload->write;
+    const char *write = search_workload_of(sim_app_of(g->t))->write;
     for (sim_id id = 1; id <= (sim_id)sim_nodes(g->t); id++) {
         if (sim_lifecycle_of(g->t, id) != SIM_UP || sim_violation(g->t))
             continue;
@@ -223,14 +232,14 @@ static search_grade grade_of_writes(grader *g)
 search_grade search_grade_miss(sim *cluster, const search_wait *missed)
 {
     assert(search_is_probe(missed->probe.verb));
-    grader g = {
-        .t = cluster,
-        .player = {.cluster = cluster, .workload = search_workload_of(sim_app_of(cluster))},
-        .wait = *missed};
+    grader g = {.t = cluster, .wait = *missed};
+    scenario_book *book = search_book_for(sim_nodes(cluster));
+    search_player_begin(&g.player, book, cluster);
     /* A leader must also resign where no majority is left, and then nobody owes a write. */
     const bool owes_writes = search_majority_of(cluster).present != 0;
-    sim_stop_on(cluster, NULL);
     const bool is_reached = goal_is_reached(&g);
+    search_player_free(&g.player);
+    scenario_book_free(book);
     const search_grade of_writes = owes_writes ? grade_of_writes(&g) : GRADE_TRANSIENT;
     if (sim_unsupported(cluster))
         return GRADE_NONE;

@@ -185,18 +185,6 @@ static bool leads(const sim *t, sim_id id)
     return sim_view_of(t, id)->role == SIM_LEADER;
 }
 
-static bool has_caught_up(const sim *t)
-{
-    const sim_id leader = search_newest_leader(t);
-    const sim_set members =
-        leader ? search_members(sim_view_of(t, leader)) : sim_first_nodes(sim_nodes(t));
-    for (sim_id id = 0; (id = sim_next(members, id));)
-        if (sim_lifecycle_of(t, id) == SIM_CRASHED || sim_library_unapplied(t, id) ||
-            sim_applied(t, id) != sim_applied(t, sim_next(members, 0)))
-            return false;
-    return true;
-}
-
 sim_set search_not_following(const sim *t, sim_set nodes, sim_id leader)
 {
     for (sim_id id = 0; leader && (id = sim_next(nodes, id));)
@@ -212,58 +200,65 @@ static bool is_joint(const sim *t, sim_id leader, const search_move *m)
            sim_view_of(t, leader)->outgoing == m->outgoing;
 }
 
+/* NULL if the probe has no line with this command. */
+static scenario_query *condition_of(const sim *t, const search_wait *wait, const char *command)
+{
+    sim_text line = {0};
+    if (!search_move_write_line(&wait->probe, command, &line))
+        return NULL;
+    const scenario_query_past past = {"probe", wait->request,
+                                      wait->last_index ? wait->last_index : UINT64_MAX};
+    scenario_query *condition = scenario_query_of_line(line.at, t, past);
+    sim_text_free(&line);
+    assert(condition);
+    return condition;
+}
+
+scenario_query *search_wait_condition(const sim *t, const search_wait *wait)
+{
+    scenario_query *awaited = condition_of(t, wait, "await ");
+    return awaited ? awaited : condition_of(t, wait, "never ");
+}
+
 bool search_wait_is_over(const sim *t, const search_wait *wait)
 {
-    const search_move *m = &wait->probe;
-    if (m->verb == MOVE_PROBE_WRITE || m->verb == MOVE_PROBE_TRANSFER)
-        return request_of(t, wait).status == SIM_STATUS_OK;
-    if (m->verb == MOVE_PROBE_CATCH_UP)
-        return has_caught_up(t);
-    if (m->verb == MOVE_PROBE_FOLLOW)
-        return !search_not_following(t, m->nodes, search_newest_leader(t));
-    if (m->verb == MOVE_PROBE_LEAVE_JOINT)
-        return !is_joint(t, search_newest_leader(t), m);
-    if (m->verb == MOVE_PROBE_HANDOVER || m->verb == MOVE_PROBE_BUSY_HANDOVER)
-        return leads(t, m->other);
-    if (m->verb == MOVE_PROBE_EFFECT) {
-        const sim_view *l = sim_view_of(t, m->node);
-        return l->voters != m->nodes || l->learners != m->learners || l->outgoing;
-    }
-    if (!wait->request) /* it resigns, or is deposed */
-        return !leads(t, m->node);
-    return request_of(t, wait).status != SIM_STATUS_PENDING;
+    scenario_query *awaited = search_wait_condition(t, wait);
+    const bool is_over = scenario_query_holds(awaited);
+    scenario_query_free(awaited);
+    return is_over;
 }
 
 bool search_wait_is_refused(const sim *t, const search_wait *wait)
 {
-    const search_verb verb = wait->probe.verb;
-    if (verb != MOVE_PROBE_ANSWER && verb != MOVE_PROBE_REDIRECT &&
-        !search_is_change_probe(verb))
+    if (request_of(t, wait).status == SIM_STATUS_PENDING)
         return false;
-    const sim_status status = request_of(t, wait).status;
-    return status != SIM_STATUS_PENDING && status != SIM_STATUS_OK &&
-           (status != SIM_STATUS_REDIRECT || verb != MOVE_PROBE_REDIRECT);
+    scenario_query *expected = condition_of(t, wait, "expect ");
+    const bool is_refused = expected && !scenario_query_holds(expected);
+    scenario_query_free(expected);
+    return is_refused;
 }
 
 typedef struct longer_wait {
     const sim *cluster;
-    const search_wait *wait;
+    scenario_query *awaited;
     uint64_t last_step;
 } longer_wait;
 
 static bool longer_wait_ends(void *self)
 {
     const longer_wait *w = self;
-    return sim_steps(w->cluster) >= w->last_step || search_wait_is_over(w->cluster, w->wait);
+    return sim_steps(w->cluster) >= w->last_step || scenario_query_holds(w->awaited);
 }
 
 bool search_wait_longer(sim *t, const search_wait *wait)
 {
     assert(wait->within < SEARCH_MINUTE);
-    longer_wait w = {t, wait, sim_steps(t) + SEARCH_LONGER_STEPS};
+    longer_wait w = {t, search_wait_condition(t, wait), sim_steps(t) + SEARCH_LONGER_STEPS};
     sim_stop_on(t, NULL);
-    return sim_await(t, SEARCH_MINUTE - wait->within, longer_wait_ends, &w, NULL) &&
-           search_wait_is_over(t, wait) && !search_wait_is_refused(t, wait);
+    const bool has_come = sim_await(t, SEARCH_MINUTE - wait->within, longer_wait_ends, &w, NULL) &&
+                          scenario_query_holds(w.awaited);
+    scenario_query_free(w.awaited);
+    return has_come && !search_wait_is_refused(t, wait);
 }
 
 /* ---- excuses ----------------------------------------------------------------------------- */
@@ -510,6 +505,9 @@ static const search_symptom *symptom_of(const sim *t, const search_wait *wait,
         m->node && leads(t, m->node) && sim_view_of(t, m->node)->term == wait->term;
     /* A pending membership change may have made an absent node necessary in the meantime. */
     const bool healed = majority.present && !majority.has_cuts;
+    /* `await probe ok` also fails if the application has answered with an error. */
+    if (verb == MOVE_PROBE_WRITE && request_of(t, wait).status == SIM_STATUS_OK)
+        return NULL;
     if (verb == MOVE_PROBE_RESIGN && search_is_fair(t, m))
         return is_isolated(t, m->node) ? &isolated_leader : &unheard_leader;
     if (verb == MOVE_PROBE_STAY || verb == MOVE_PROBE_REJOIN)

@@ -6,6 +6,7 @@
  * network.  That keeps stuck runs cheap, and makes slow recovery a finding. */
 #ifndef SCENARIOS_SEARCH_PROBES_H
 #define SCENARIOS_SEARCH_PROBES_H
+#include "scenarios/lang/condition_source.h"
 #include "scenarios/search/moves.h"
 
 /* A probe that has begun, and the state that it began in. */
@@ -31,9 +32,11 @@ search_move search_effect_probe(const sim *t, sim_id leader);
 search_wait search_wait_begin(const sim *t, const search_move *probe);
 /* Those of the nodes that neither are this leader nor follow it. */
 sim_set search_not_following(const sim *t, sim_set nodes, sim_id leader);
-/* Whether what the probe awaits has come. */
+/* The condition of the probe's `await` or `never`.  The caller frees it. */
+scenario_query *search_wait_condition(const sim *t, const search_wait *wait);
+/* Whether that holds. */
 bool search_wait_is_over(const sim *t, const search_wait *wait);
-/* Whether the probe's request has an answer that it does not accept. */
+/* Whether the probe's request has an answer that its `expect` does not accept. */
 bool search_wait_is_refused(const sim *t, const search_wait *wait);
 
 /* Whether search_choose_wait() gives the probe its time, which may be shorter than a minute. */

@@ -2,10 +2,8 @@
 #include "scenarios/search/random_watch.h"
 #include "scenarios/run/run.h"
 #include "sim/base/hash.h"
-#include "traces/conduct/bare_trace.h"
 
 #include <assert.h>
-#include <string.h>
 
 enum {
     /* The runs that are looked at for remarks, by their seeds: */
@@ -22,37 +20,6 @@ static bool is_remarked(uint64_t seed, bool is_core)
 {
     const uint64_t one_in = is_core ? CORE_ONE_IN : REMARKED_ONE_IN;
     return seed <= REMARKED_FIRST || sim_hash_final(seed ^ REMARKED_SALT) % one_in == 0;
-}
-
-/* The command without its arguments.  Looking up its verb costs as much as a small move. */
-static const sim_event_data *bare_command(search_verb verb)
-{
-    static sim_event_data commands[MOVE_COUNT];
-    sim_event_data *as = &commands[verb];
-    if (!as->command.head.text) {
-        as->command.head.text = search_verbs[verb].text;
-        as->command.verb_id = sim_verb_named(as->command.head.text);
-    }
-    return as;
-}
-
-/* As in a trace of an early release, a command has only its text, from which the model reads
- * the rest.  The options of a restart are the exception. */
-static void emit_command(void *self, sim *t, const search_move *move)
-{
-    search_random_watch *watch = self;
-    const sim_event_data *bare = bare_command(move->verb);
-    if (bare_trace_is_routine_verb(bare->command.verb_id)) {
-        sim_script_event(t, 0, SIM_EVENT_COMMAND, bare);
-        return;
-    }
-    sim_text_clear(&watch->line);
-    search_move_write(move, watch->config, &watch->line);
-    watch->line.at[strcspn(watch->line.at, "\n")] = '\0';
-    sim_event_data as = {.command.head.text = watch->line.at};
-    if (move->verb == MOVE_SET_TIMEOUT)
-        as.command.options = strstr(watch->line.at, " with ") + strlen(" with ");
-    sim_script_event(t, 0, SIM_EVENT_COMMAND, &as);
 }
 
 static void make_header(const scenario *opening, sim_config config, bool finds_remarks,
@@ -77,9 +44,7 @@ void search_random_watch_begin(search_random_watch *watch, const search_space *s
 {
     *watch = (search_random_watch){
         .can_fail = step_watch_is_needed(config->engine, space->bugs && *space->bugs),
-        .over = {.observers = config->observers, .observers_n = config->observers_n},
-        .narrator = {.emit_command = emit_command, .self = watch},
-        .config = config};
+        .over = {.observers = config->observers, .observers_n = config->observers_n}};
     step_watch_options options = {.finds_remarks = space->finds_remarks &&
                                                    is_remarked(seed, !watch->can_fail),
                                   .window = space->window};
@@ -109,5 +74,4 @@ step_remarks search_random_watch_end(search_random_watch *watch, sim *cluster)
 void search_random_watch_free(search_random_watch *watch)
 {
     step_watch_free(watch->steps);
-    sim_text_free(&watch->line);
 }

@@ -1,13 +1,11 @@
 /* random_watch.h - judges the steps of a random run while that is generated.
  *
  *     search_random_watch_begin(&watch, space, seed, opening, &config);
- *     player.narrator = watch.steps ? &watch.narrator : NULL;
  *     ... the moves ...
  *     search_random_watch_end(&watch, cluster);
  *     search_random_watch_free(&watch);
  *
- * It finds the same unsafe steps as a run of the scenario's text, so that text need not be
- * played. For that, each move gets the `command` event that the rules read. */
+ * It finds the same unsafe steps as a run of the scenario's text. */
 #ifndef SCENARIOS_SEARCH_RANDOM_WATCH_H
 #define SCENARIOS_SEARCH_RANDOM_WATCH_H
 #include "scenarios/run/step_watch.h"
@@ -17,12 +15,9 @@ typedef struct search_random_watch {
     step_watch *steps; /* NULL: the run needs none */
     bool can_fail;     /* the run; otherwise the watch is only for remarks */
     scenario_overrides over;
-    search_narrator narrator;
-    const sim_config *config;
-    sim_text line;
 } search_random_watch;
 
-/* Adds its observers to the configuration of a new cluster, which must outlive the run.
+/* Adds its observers to the configuration of a new cluster.
  * `opening` is the starting scenario or the drill, or NULL. */
 void search_random_watch_begin(search_random_watch *watch, const search_space *space,
                                uint64_t seed, const scenario *opening, sim_config *config);

@@ -7,6 +7,31 @@
 #include <assert.h>
 #include <string.h>
 
+static void watch_wait(void *self, bool begins)
+{
+    search_storm *storm = self;
+    const sim_us now = sim_now(storm->cluster);
+    const uint64_t steps = sim_steps(storm->cluster);
+    if (storm->has_risen)
+        return;
+    if (begins) {
+        storm->waits++;
+        storm->wait_began = now;
+    }
+    if (begins || now - storm->window_began >= STORM_WINDOW_US) {
+        storm->window_began = now;
+        storm->steps_before = steps;
+    }
+    storm->has_risen = storm->steps_max && steps - storm->steps_before > storm->steps_max;
+    storm->stops = storm->has_risen || (storm->search_stops && *storm->search_stops);
+}
+
+void search_storm_watch(search_storm *storm, sim *cluster)
+{
+    storm->cluster = cluster;
+    sim_watch_waits(cluster, watch_wait, storm);
+}
+
 typedef struct circle_test {
     sim *cluster;
     search_verdict verdict;
@@ -30,11 +55,8 @@ bool search_storm_is_circle(sim *cluster)
            test.verdict.result == VERDICT_STUCK;
 }
 
-/* The short waits in the loop of a probe are indented, and are not watched. */
-static bool is_watched_wait(const char *line)
+static bool is_wait(const char *line)
 {
-    if (*line == ' ')
-        return false;
     const scenario_role role = scenario_head_of(line).role;
     return role == SCENARIO_ROLE_WAIT || role == SCENARIO_ROLE_CHECKED_WAIT;
 }
@@ -42,8 +64,7 @@ static bool is_watched_wait(const char *line)
 void search_storm_write_cut(const char *text, search_storm_cut cut, sim_text *out)
 {
     const char *line = text;
-    for (uint32_t waits = is_watched_wait(line); waits < cut.wait;
-         waits += is_watched_wait(line)) {
+    for (uint32_t waits = is_wait(line); waits < cut.wait; waits += is_wait(line)) {
         assert(*line);
         line = strchr(line, '\n') + 1;
     }

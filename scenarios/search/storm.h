@@ -20,31 +20,19 @@ enum {
     STORM_STEPS_UNDER_LOAD = 5000, /* a drill writes every 3 ms, and a start may have a load */
 };
 
-/* Zeroed, it never rises. */
 typedef struct search_storm {
-    uint64_t steps_max; /* in a window */
+    uint64_t steps_max;                /* in a window; 0: it never rises */
+    const volatile bool *search_stops; /* or NULL */
     bool has_risen;
+    bool stops;     /* the run, for either reason */
+    uint32_t waits; /* that have begun; the caller may restart this count */
+    const sim *cluster;
     sim_us wait_began, window_began;
     uint64_t steps_before; /* the window */
 } search_storm;
 
-static inline void search_storm_begin_wait(search_storm *storm, const sim *t)
-{
-    storm->wait_began = storm->window_began = sim_now(t);
-    storm->steps_before = sim_steps(t);
-}
-
-/* Call it after each step of the wait.  Returns `has_risen`. */
-static inline bool search_storm_watch(search_storm *storm, const sim *t)
-{
-    if (sim_now(t) - storm->window_began >= STORM_WINDOW_US) {
-        storm->window_began = sim_now(t);
-        storm->steps_before = sim_steps(t);
-    }
-    storm->has_risen |=
-        storm->steps_max && sim_steps(t) - storm->steps_before > storm->steps_max;
-    return storm->has_risen;
-}
+/* Watches the cluster's waits from now on.  Give `&storm->stops` to its run. */
+void search_storm_watch(search_storm *storm, sim *cluster);
 
 /* Plays the rest of the present instant and a `settle`, and returns whether healthy nodes
  * answer each other without end.  Afterwards the cluster may only be freed. */
@@ -56,7 +44,7 @@ typedef struct search_storm_cut {
     sim_us lasted;
 } search_storm_cut;
 
-/* Appends the lines before that wait, and the two that take its place. */
+/* Appends the lines before that wait, and the two that take its place.  The text has no loop. */
 void search_storm_write_cut(const char *text, search_storm_cut cut, sim_text *out);
 
 #endif

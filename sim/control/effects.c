@@ -77,36 +77,36 @@ static bool is_slower(sim_range range, sim_range usual)
     return range.low > usual.low || range.high > usual.high;
 }
 
-static bool has_own_latency(const sim_options *o)
+void sim_writes_defer(sim *t)
 {
     sim_options usual;
     sim_options_default(&usual);
-    return is_slower(o->disk_latency, usual.disk_latency) ||
-           is_slower(o->persisted_latency, usual.persisted_latency);
-}
-
-void sim_writes_defer(sim *t, bool time_flows_next)
-{
-    for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++)
-        n->disk.defers = n->disk.slow || (time_flows_next && has_own_latency(n->options));
-}
-
-bool sim_writes_stop_deferring(sim *t)
-{
-    bool waits = false;
     for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
-        if (n->disk.defers && sim_disk_busy(&n->disk)) {
-            n->disk.deferred = sim_disk_last_number(&n->disk);
-            waits = true;
+        n->disk.defers = n->disk.slow || is_slower(n->options->disk_latency, usual.disk_latency) ||
+                         is_slower(n->options->persisted_latency, usual.persisted_latency);
+        n->disk.last_before_deferring = sim_disk_last_number(&n->disk);
+    }
+}
+
+void sim_writes_stop_deferring(sim *t, sim_deferred *add_to)
+{
+    for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+        const uint64_t last = sim_disk_last_number(&n->disk);
+        const bool has_written = last > n->disk.last_before_deferring;
+        if (n->disk.defers && sim_disk_busy(&n->disk) && (n->disk.slow || has_written)) {
+            n->disk.deferred = last;
+            add_to->nodes |= sim_one(n->id);
+            if (!n->disk.slow)
+                add_to->ordinary |= sim_one(n->id);
         }
         n->disk.defers = false;
     }
-    return waits;
 }
 
-void sim_writes_complete_deferred(sim *t)
+void sim_writes_complete_deferred(sim *t, sim_set nodes)
 {
-    for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        sim_node *n = &t->node[id];
         if (n->disk.deferred <= n->disk.done || n->disk.held || t->violation.invariant)
             continue;
         sim_input_disk(t, n, true);

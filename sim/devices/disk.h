@@ -106,6 +106,7 @@ typedef struct sim_disk {
     uint64_t failures, damage_found;
     bool defers;       /* its writes stay pending, although time stands still */
     uint64_t deferred; /* the last such write */
+    uint64_t last_before_deferring;
 } sim_disk;
 
 static inline uint64_t sim_disk_last(const sim_disk *d) /* the last index that is durable */

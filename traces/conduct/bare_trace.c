@@ -19,7 +19,8 @@ static const sim_event_data *const routine_commands[SIM_VERB_COUNT] = {
     ROUTINE(SNAPSHOT),  ROUTINE(TIMEOUT),
 };
 
-bool bare_trace_is_routine_verb(sim_verb verb)
+/* Whether the command only moves the cluster, so that the rules read just its verb. */
+static bool is_routine_verb(sim_verb verb)
 {
     return routine_commands[verb] != NULL;
 }
@@ -27,7 +28,7 @@ bool bare_trace_is_routine_verb(sim_verb verb)
 bool bare_trace_is_routine(sim_event_kind kind, const sim_event_data *as)
 {
     if (kind == SIM_EVENT_COMMAND)
-        return bare_trace_is_routine_verb(as->command.verb_id);
+        return is_routine_verb(as->command.verb_id);
     if (kind == SIM_EVENT_DISK)
         return as->disk.op_id == SIM_DISK_OP_SUBMITTED ||
                as->disk.op_id == SIM_DISK_OP_DURABLE || as->disk.op_id == SIM_DISK_OP_NOTIFIED;

@@ -23,8 +23,6 @@ void bare_trace_add_reports(trace *t, uint64_t run_seq, const char *text, size_t
 /* Appends a copy of an event of another bare trace, which has already given `t` its send if it
  * is about a message. */
 void bare_trace_copy(trace *t, const trace *from, const trace_event *e);
-/* Whether the command only moves the cluster, so that the rules read just its verb. */
-bool bare_trace_is_routine_verb(sim_verb verb);
 bool bare_trace_is_routine(sim_event_kind kind, const sim_event_data *as);
 
 static inline uint64_t bare_trace_run_seq(const trace_event *e)

@@ -559,8 +559,7 @@ static truth truth_of_node(lang_run *r, const lang_atom *a, sim_id node)
 }
 
 /* Without its `not`.  *decider is the one node that decides it, or 0 if all of them do.
- * `never leader term 2` asks nothing while there is no leader.  A search ends its wait for
- * `not leader config …` then, and so must its finding. */
+ * `never leader term 2` asks nothing while there is no leader. */
 static truth truth_of_atom(lang_run *r, const lang_atom *a, sim_set named, sim_id *decider)
 {
     sim_set set = 0;
@@ -568,7 +567,7 @@ static truth truth_of_atom(lang_run *r, const lang_atom *a, sim_set named, sim_i
     if (!a->of_nodes)
         return a->predicates->what->ops->cluster_holds(r, a->predicates) ? IS_TRUE : IS_FALSE;
     if (!find_subjects(r, a, a->nodes, named, &set, NULL))
-        return a->is_in_never || r->s->runs_as_written ? IS_FALSE : HAS_NO_VALUE;
+        return a->is_in_never ? IS_FALSE : HAS_NO_VALUE;
     const truth decisive = a->needs_one ? IS_TRUE : IS_FALSE;
     for (sim_id id = 0; (id = sim_next(set, id));) {
         const truth found = truth_of_node(r, a, id);

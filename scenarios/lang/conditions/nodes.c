@@ -570,12 +570,9 @@ static bool have_applied_the_same(lang_run *r)
 }
 
 /* Members are also equal before any of them has applied a write.  So a wait goes on up to the
- * end of the leader's log, without the entries that a load has added meanwhile.  A finding's
- * wait must end where that of its search has ended, or the run takes another course. */
+ * end of the leader's log, without the entries that a load has added meanwhile. */
 static bool is_early(const lang_run *r, const lang_predicate *t)
 {
-    if (r->s->runs_as_written)
-        return false;
     const sim_id leader = lang_leader(r);
     if (!t->is_awaited || !leader)
         return t->is_awaited;

@@ -59,16 +59,16 @@ static bool parse_refusal(lang_parser *p, lang_predicate *out)
 
 /* After `timeout`, a request may have had its effect, and after an application's error it has
  * had none.  So a bare `refused` or `ok` does not stand for these, unless it is denied. */
-static bool is_strict(const lang_run *r, const lang_predicate *t)
+static bool is_strict(const lang_predicate *t)
 {
-    return t->is_wanted && !t->text && !r->s->runs_as_written;
+    return t->is_wanted && !t->text;
 }
 
-static bool was_refused(const lang_run *r, const lang_predicate *t, const sim_request *q)
+static bool was_refused(const lang_predicate *t, const sim_request *q)
 {
     if (q->status == SIM_STATUS_PENDING || q->status == SIM_STATUS_OK)
         return false;
-    if (q->status == SIM_STATUS_TIMEOUT && is_strict(r, t))
+    if (q->status == SIM_STATUS_TIMEOUT && is_strict(t))
         return false;
     return !t->text || !strcmp(q->answer ? q->answer : "", t->text);
 }
@@ -123,12 +123,12 @@ static bool is_request(lang_run *r, const lang_predicate *t)
     sim_request q;
     sim_set to = 0;
     if (t->status == LANG_REFUSED)
-        return lang_request_of(r, t->request, &q) && was_refused(r, t, &q);
+        return lang_request_of(r, t->request, &q) && was_refused(t, &q);
     if (!lang_request_of(r, t->request, &q) || q.status != (sim_status)t->status)
         return false;
     if (t->text && strcmp(q.answer ? q.answer : "", t->text) != 0)
         return false;
-    if (q.status == SIM_STATUS_OK && is_strict(r, t) && q.answer &&
+    if (q.status == SIM_STATUS_OK && is_strict(t) && q.answer &&
         sim_starts_with(q.answer, "error: "))
         return false;
     return !t->given || (lang_resolve(r, t->node, 0, &to, NULL) && sim_has(to, q.leader));

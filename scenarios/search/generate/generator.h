@@ -19,6 +19,7 @@ typedef struct search_generator {
     uint32_t cumulative[MOVE_COUNT];      /* running sum of the verbs' weights */
     uint32_t noise;                       /* random moves per 64 moves of a tactic */
     search_verb favorite_work;            /* what tactics ask of a leader, besides proposals */
+    bool is_timed;                        /* time flows, and messages are not moved by hand */
     bool slow_disk;                       /* a disk was slow, and may still be busy */
     bool supported[MOVE_COUNT];           /* the verbs that the engine and the options permit */
     bool has_races;                       /* it stops threads */
@@ -32,6 +33,7 @@ typedef struct search_generator {
     sim_entry_id ends[SIM_NODES_MAX + 1]; /* of the logs after the previous move */
     search_mixing mixing;                 /* in this run */
     bool may_finish_upgrade;              /* even the last old node may be upgraded */
+    bool has_requested[SEARCH_CLIENTS];   /* so `retry` can name that request */
     sim_set upgraded;                     /* the nodes that were last given the new build */
 } search_generator;
 

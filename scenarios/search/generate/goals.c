@@ -245,7 +245,8 @@ static void demand_last_write(search_generator *g)
     if (!maybe(g, 2, MOVE_CRASH, other, 0))
         maybe(g, 2, MOVE_DROP_ALL, 0, 0);
     step(g, MOVE_SETTLE, 0, 0);
-    const search_move finish = search_finish_probe(g->player.cluster, g->player.named);
+    const uint64_t write = scenario_session_request(g->player.session, "probe");
+    const search_move finish = search_finish_probe(g->player.cluster, write);
     if (search_is_probe(finish.verb))
         search_add(g, finish);
 }

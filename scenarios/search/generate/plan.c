@@ -47,7 +47,8 @@ static bool can_lose_unsynced(const search_generator *g)
 /* A starting scenario's application may keep what it gets, and its snapshots would grow. */
 static bool can_take_large_writes(const search_generator *g)
 {
-    return engine_of(g) != &sim_engine_native && g->player.workload == search_workload_of(NULL);
+    return engine_of(g) != &sim_engine_native &&
+           search_workload_of(sim_app_of(g->player.cluster)) == search_workload_of(NULL);
 }
 
 static bool has_start(const search_generator *g)

@@ -23,7 +23,13 @@ typedef struct search_start {
 /* Whether the nodes of a mixed engine change their builds (upgrades.h). */
 typedef enum search_mixing { MIXING_NONE, MIXING_UPGRADES, MIXING_ROLLBACKS } search_mixing;
 
+/* What earlier runs have parsed.  It only makes later ones faster. */
+typedef struct search_books search_books;
+search_books *search_books_new(void);
+void search_books_free(search_books *books); /* NULL is fine */
+
 typedef struct search_space {
+    search_books *books;     /* or NULL; it must not outlive an engine that it has served */
     const char *const *bugs; /* to plant, NULL-terminated; or NULL */
     search_start *starts;
     uint32_t starts_n; /* 0: each seed chooses its own cluster */
@@ -49,7 +55,6 @@ enum { SEARCH_MOVES_MAX = 1000, SEARCH_OPTIONS_MAX = 24 };
  * engine kills the process. */
 typedef struct search_run {
     uint64_t seed, events, digest;
-    uint64_t narrated_events; /* that random_watch.h has added; `events` is without them */
     uint64_t library_reached; /* see sim_library_reached() */
     size_t start_bytes;       /* how much of its starting scenario it uses */
     uint32_t nodes, voters;

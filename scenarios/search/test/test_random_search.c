@@ -41,7 +41,7 @@ static uint64_t hash_of_text(const sim_text *text)
 START_TEST(every_verb_is_generated_and_its_text_does_the_same)
 {
     static search_run run;
-    const search_space space = {0};
+    const search_space space = {.books = search_books_new()};
     bool used[MOVE_COUNT] = {0};
     int repeated = 0;
     for (uint64_t seed = 1; seed <= 1500; seed++) {
@@ -56,16 +56,31 @@ START_TEST(every_verb_is_generated_and_its_text_does_the_same)
             used[run.moves[i].verb] = true;
         sim_text_free(&text);
     }
+    search_books_free(space.books);
     ck_assert_int_lt(repeated, 30);
     /* This engine appends its own no-op, reads at followers, leaves a joint configuration at
      * once, and has no threads or files. */
     for (int verb = 0; verb < MOVE_COUNT; verb++)
         ck_assert_msg(used[verb] || verb == MOVE_HOLD_NOOP || verb == MOVE_RELEASE_NOOP ||
                           verb == MOVE_PROBE_REDIRECT || verb == MOVE_PROBE_LEAVE_JOINT ||
-                          verb == MOVE_SYNC || search_verbs[verb].need == SIM_NEEDS_PREEMPT ||
+                          search_verbs[verb].need == SIM_NEEDS_PREEMPT ||
                           search_verbs[verb].need == SIM_NEEDS_STORAGE_ERRORS,
                       "no run has: %s", search_verbs[verb].text);
     ck_assert(!used[MOVE_HOLD_NOOP] && !used[MOVE_PROBE_REDIRECT]);
+}
+END_TEST
+
+START_TEST(what_was_parsed_before_changes_no_run)
+{
+    static search_run fresh, later;
+    const search_space with_books = {.books = search_books_new()};
+    for (uint64_t seed = 1; seed <= 60; seed++) {
+        search_run_seed(&(search_space){0}, seed, NULL, &fresh);
+        search_run_seed(&with_books, seed, NULL, &later);
+        ck_assert_uint_eq(fresh.digest, later.digest);
+        ck_assert_uint_eq(fresh.events, later.events);
+    }
+    search_books_free(with_books.books);
 }
 END_TEST
 
@@ -265,6 +280,7 @@ int main(void)
     Suite *suite = suite_create("random search");
     TCase *all = tcase_create("all");
     tcase_add_test(suite_slow_cases(suite), every_verb_is_generated_and_its_text_does_the_same);
+    tcase_add_test(all, what_was_parsed_before_changes_no_run);
     tcase_add_test(all, degraded_links_and_timeouts_are_repaired_before_a_probe);
     tcase_add_loop_test(all, a_correct_core_is_not_blamed, 0, COUNT(trials));
     tcase_add_loop_test(all, the_cause_of_a_crash_is_its_assertion, 0, COUNT(crashes));

@@ -318,6 +318,8 @@ int campaign_run(campaign *c)
     if (!all.board)
         return cmd_system_failed("out of memory");
     all.jobs = sim_alloc(jobs * sizeof *all.jobs);
+    if (!c->space.books)
+        c->space.books = search_books_new();
     c->space.stop = c->duration ? &all.board->stop : NULL;
     /* A shard may share its folder, and must not depend on the shards that have ended. */
     sim_text remarks = {0};
@@ -363,6 +365,7 @@ void campaign_free(campaign *c)
         sim_text_free(&c->space.starts[i].text);
     free(c->space.starts);
     free(c->space.witness);
+    search_books_free(c->space.books);
     free(c->merged);
     json_decref(c->uncounted_findings);
     sim_text_free(&c->subject);

@@ -143,9 +143,6 @@ int campaign_take_subject(campaign *c, const struct input_settings *given, const
 /* Reads a scenario file as flat text, and runs it. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,
                         search_verdict *verdict);
-/* Whether that text also fails in this way as a finding; see SCENARIO_RUNS_AS_USUAL. */
-bool campaign_fails_as_written(const campaign *c, const char *path, const char *text,
-                               const search_verdict *verdict);
 /* Reads the starting scenarios in these files and folders. */
 [[nodiscard]] int campaign_read_starts(campaign *c, char **paths, int n);
 /* Runs the scenarios below these folders, and learns the causes that they hide. */

@@ -199,20 +199,6 @@ static int judge_combination(const campaign *c, const char *path, sim_text *text
     return cmd_interrupted ? campaign_report_interrupt(path) : CMD_OK;
 }
 
-bool campaign_fails_as_written(const campaign *c, const char *path, const char *text,
-                               const search_verdict *verdict)
-{
-    if (verdict->hung || verdict->took_another_course ||
-        scenario_find_line(text, SCENARIO_TOLERATES))
-        return true;
-    sim_text stored = sim_text_formatted("%s\n# Cause for --known:\n", text);
-    search_verdict again;
-    const bool fails = judge_without_long_circles(c, path, &stored, &again) != CMD_OK ||
-                       strcmp(again.cause, verdict->cause) == 0;
-    sim_text_free(&stored);
-    return fails;
-}
-
 /* Of several combinations, takes the first that fails.  Otherwise one that passes counts more
  * than one that is not applicable, and one with caveats counts most. */
 int campaign_judge_file(const campaign *c, const char *path, sim_text *text,

@@ -143,7 +143,6 @@ static int shrink(campaign *c, const char *path)
         finding *f = findings_add_on(&c->findings, verdict.cause, verdict.title, BUILD_NEW,
                                      (known_excess){0});
         f->runs = 1;
-        f->runs_as_usual = !campaign_fails_as_written(c, path, text.at, &verdict);
         name_result(c->folder, path, &f->usual_path);
         finding_example *example = finding_add_example(f, 0, text.at, &verdict);
         example->taken = example->shrunk = verdict.took_another_course; /* no trial can tell */

@@ -175,8 +175,6 @@ int finding_write(finding *f, const char *folder, const char *remarks,
     scenario_write_with_settings(story.at, settings, &file);
     sim_text_free(&story);
     sim_text_char(&file, '\n');
-    if (f->runs_as_usual)
-        sim_text_put(&file, "# " SCENARIO_RUNS_AS_USUAL "\n");
     cause_record_write_grade(f->grade, &file);
     cause_record_write_guilty_rule(e->guilty.rule, &file);
     cause_record_write_rules(further_rules(f, e), &file);

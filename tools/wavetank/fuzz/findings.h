@@ -79,7 +79,6 @@ typedef struct finding {
     sim_text path;       /* its scenario file; empty until that is chosen or written */
     sim_text usual_path; /* `path` before the first write, which may have gone beside it */
     bool known;          /* the file is one of --known */
-    bool runs_as_usual;  /* see SCENARIO_RUNS_AS_USUAL */
     bool is_hang;        /* a call of the engine did not return; a merge does not know this */
     sim_text surprise;   /* a file of --known that records another cause and has this one */
     uint64_t runs;       /* that failed with this cause */

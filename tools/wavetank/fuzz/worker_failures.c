@@ -195,8 +195,7 @@ bool worker_report_witnessed(const campaign *c, worker_slot *slot)
         return false;
     const bool is_known = known_find(&c->known, &found.verdict) != NULL;
     if (is_known)
-        slot->totals.recognition_events +=
-            found.verdict.events - slot->run.events - slot->run.narrated_events;
+        slot->totals.recognition_events += found.verdict.events - slot->run.events;
     if (worker_count_if_harmless(&found.verdict, &slot->totals))
         return true;
     if (is_known)

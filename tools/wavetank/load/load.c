@@ -366,7 +366,6 @@ static bool parse_header(load *l, const trace_header *header, const char *text,
     reader r = {.header = header, .mark = combination_mark(header->scenario), .engine = engine};
     const trace_source *s = &header->source[0];
     l->diags.is_lenient = true;
-    l->diags.runs_as_written = run_was_as_written(header);
     sim_text_add(&l->text, text ? text : s->text, text ? strlen(text) : s->len);
     parse(l, s->path, l->text.at, l->text.len, &r, (scenario_features){0});
     return l->diags.errors == 0;

@@ -56,7 +56,7 @@ static bool read_include(void *self, const char *from, const char *path, const c
 
 bool load_from_header(load *l, const trace_header *header)
 {
-    *l = (load){.diags = {.is_lenient = true, .runs_as_written = run_was_as_written(header)}};
+    *l = (load){.diags = {.is_lenient = true}};
     if (!header->source_n)
         return false;
     const trace_source *source = &header->source[0];

@@ -44,8 +44,7 @@ static bool run_parsed(branch_run *out, scenario_diagnostics *mistakes, sim_text
 bool branch_run_text(const branch_run *parent, const char *text, const char *awaited,
                      bool is_head, branch_run *out, sim_text *error)
 {
-    scenario_diagnostics mistakes = {
-        .is_lenient = true, .runs_as_written = scenario_runs_as_written(parent->scenario)};
+    scenario_diagnostics mistakes = {.is_lenient = true};
     *out = (branch_run){.options = {.awaited = awaited,
                                     .over = {.keep_going = parent->options.over.keep_going,
                                              .is_head = is_head}}};

@@ -1,0 +1,188 @@
+/* session.c - see session.h. */
+#include "scenarios/lang/session.h"
+#include "scenarios/lang/parser.h"
+#include "scenarios/lang/run.h"
+#include "sim/accepted_loss.h"
+#include "sim/base/memory.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The steps of one text; none if it has a mistake. */
+typedef struct passage {
+    lang_step *steps;
+    size_t n;
+} passage;
+
+struct scenario_book {
+    lang_parser *parser;
+    scenario_diagnostics mistakes;
+    passage head;
+    sim_key_table texts;
+    passage *passages; /* by the number of their text */
+    size_t passages_capacity;
+    size_t steps_n;
+};
+
+/* Moves the steps that were just parsed to where further parsing cannot reach them. */
+static passage take_steps(scenario_book *book)
+{
+    scenario *s = book->parser->s;
+    const passage taken = {sim_arena_take(&s->arena, (s->steps_n + 1) * sizeof *s->steps),
+                           s->steps_n};
+    if (taken.n)
+        memcpy(taken.steps, s->steps, taken.n * sizeof *s->steps);
+    free(s->steps);
+    s->steps = taken.steps;
+    book->steps_n += taken.n;
+    return taken;
+}
+
+scenario_book *scenario_book_new(const char *head, const char *const *requests)
+{
+    scenario_book *book = sim_alloc(sizeof *book);
+    book->mistakes.is_lenient = true;
+    book->parser = lang_parser_new("", head, strlen(head), &book->mistakes);
+    lang_parse_head(book->parser, "");
+    assert(!book->mistakes.errors);
+    for (; *requests; requests++)
+        lang_request_named(book->parser, *requests);
+    book->head = take_steps(book);
+    return book;
+}
+
+void scenario_book_free(scenario_book *book)
+{
+    if (!book)
+        return;
+    book->parser->s->steps = NULL; /* they are in the arena */
+    scenario_free(book->parser->s);
+    free(book->parser);
+    scenario_diagnostics_free(&book->mistakes);
+    sim_key_table_free(&book->texts);
+    free(book->passages);
+    free(book);
+}
+
+const scenario *scenario_book_head(const scenario_book *book)
+{
+    return book->parser->s;
+}
+
+size_t scenario_book_steps_n(const scenario_book *book)
+{
+    return book->steps_n;
+}
+
+static passage passage_of(scenario_book *book, const char *lines)
+{
+    const uint32_t known = book->texts.n;
+    const uint32_t number = sim_key_number(&book->texts, lines, strlen(lines));
+    if (book->texts.n == known)
+        return book->passages[number];
+    scenario *s = book->parser->s;
+    const uint64_t reported = book->mistakes.reported;
+    s->steps = NULL;
+    s->steps_n = s->steps_capacity = 0;
+    lang_unroll_more(book->parser, book->texts.at[number].text);
+    if (book->mistakes.reported > reported)
+        s->steps_n = 0;
+    book->passages = sim_grow(book->passages, &book->passages_capacity, (size_t)number + 1,
+                              sizeof *book->passages);
+    book->passages[number] = take_steps(book);
+    return book->passages[number];
+}
+
+/* ---- playing ----------------------------------------------------------------------------- */
+
+struct scenario_session {
+    scenario_book *book;
+    lang_run *run;
+    scenario_outcome outcome;
+};
+
+/* The interpreter takes the steps of its scenario for all that there are. */
+static void open_at(scenario_book *book, passage p)
+{
+    book->parser->s->steps = p.steps;
+    book->parser->s->steps_n = p.n;
+}
+
+scenario_session *scenario_session_new(scenario_book *book, sim *t, const volatile bool *stop)
+{
+    scenario_session *session = sim_arena_take(sim_memory(t), sizeof *session);
+    open_at(book, book->head);
+    session->book = book;
+    session->run = lang_run_new(book->parser->s, t, stop, &session->outcome);
+    session->run->is_head = true;
+    return session;
+}
+
+void scenario_session_free(scenario_session *session)
+{
+    if (session)
+        scenario_outcome_free(&session->outcome);
+}
+
+static scenario_played result_of(const scenario_outcome *out)
+{
+    return (scenario_played){.result = out->result,
+                             .not_applicable = out->not_applicable ? out->where.text : NULL,
+                             .was_skipped = out->skipped != NULL};
+}
+
+static scenario_played play(scenario_session *session, passage p)
+{
+    lang_run *r = session->run;
+    scenario_outcome *out = r->out;
+    open_at(session->book, p);
+    r->refusal = NULL;
+    out->result = out->ending = SCENARIO_PASSED;
+    out->not_applicable = false;
+    out->skipped = NULL;
+    const uint64_t began = sim_seq(r->t), sections = r->started;
+    if (p.n)
+        lang_complete_writes_before(r, p.steps);
+    size_t done = 0;
+    while (done < p.n && lang_step_run(r, &p.steps[done]))
+        done++;
+    scenario_played played = result_of(out);
+    const uint64_t own_events = (r->started - sections) + p.n + played.was_skipped;
+    played.has_moved = sim_seq(r->t) - began > own_events;
+    return played;
+}
+
+scenario_played scenario_session_begin(scenario_session *session)
+{
+    if (!lang_run_setup(session->run))
+        return result_of(&session->outcome);
+    return play(session, session->book->head);
+}
+
+scenario_played scenario_session_play(scenario_session *session, const char *lines)
+{
+    const passage p = passage_of(session->book, lines);
+    return p.n ? play(session, p) : (scenario_played){.was_skipped = true};
+}
+
+void scenario_session_end(scenario_session *session)
+{
+    lang_run *r = session->run;
+    lang_complete_writes_before(r, NULL);
+    (void)sim_violation_raise_deferred(r->t);
+    sim_conclude_losses(r->t);
+    (void)sim_violation_raise_lost_write(r->t);
+}
+
+sim_set scenario_session_open_writes(const scenario_session *session)
+{
+    return session->run->deferred.ordinary;
+}
+
+uint64_t scenario_session_request(const scenario_session *session, const char *name)
+{
+    uint32_t number = 0;
+    return lang_request_find(session->book->parser, name, &number) ? session->run->requests[number]
+                                                                   : 0;
+}
