@@ -97,9 +97,8 @@ static bool read_edited(void *self, const char *from, const char *path, const ch
 
 typedef enum purpose { FOR_ONE_LINE, FOR_WHOLE_RUN, FOR_PARTS } purpose;
 
-static scenario *parse_edited(const scenario *s, const char *combination,
-                              const scenario_edit *edits, size_t n, const sim_engine *engine,
-                              purpose what_for)
+static scenario *parse_edited(const scenario *s, const scenario_edit *edits, size_t n,
+                              const sim_engine *engine, purpose what_for)
 {
     const bool reports_parts = what_for == FOR_PARTS;
     assert(engine && (edits || !n));
@@ -117,7 +116,7 @@ static scenario *parse_edited(const scenario *s, const char *combination,
     p->s->is_edited = what_for != FOR_WHOLE_RUN;
     p->s->is_stored = s->is_stored;
     p->reports_parts = reports_parts;
-    scenario *edited = lang_parse_all(p, combination);
+    scenario *edited = lang_parse_all(p, s->combination);
     if (mistakes.errors && !reports_parts) {
         scenario_free(edited);
         edited = NULL;
@@ -131,23 +130,18 @@ static scenario *parse_edited(const scenario *s, const char *combination,
 scenario *scenario_edited(const scenario *s, const scenario_edit *edits, size_t n,
                           const sim_engine *engine)
 {
-    return parse_edited(s, s->combination, edits, n, engine, FOR_ONE_LINE);
+    return parse_edited(s, edits, n, engine, FOR_ONE_LINE);
 }
 
 scenario *scenario_edited_strictly(const scenario *s, const scenario_edit *edits, size_t n,
                                    const sim_engine *engine)
 {
-    return parse_edited(s, s->combination, edits, n, engine, FOR_WHOLE_RUN);
+    return parse_edited(s, edits, n, engine, FOR_WHOLE_RUN);
 }
 
 scenario *lang_parse_with_parts(const scenario *s)
 {
-    return parse_edited(s, s->combination, NULL, 0, s->config.engine, FOR_PARTS);
-}
-
-scenario *lang_parse_other_combination(const scenario *s, const char *name)
-{
-    return parse_edited(s, name, NULL, 0, s->config.engine, FOR_WHOLE_RUN);
+    return parse_edited(s, NULL, 0, s->config.engine, FOR_PARTS);
 }
 
 void scenario_judge_lost_writes(scenario *edited)

@@ -614,11 +614,13 @@ static const char opening[] =
     "`cluster` is required; everything else has a default. Set-up commands come before the "
     "first action. All mistakes in a file are reported before anything runs.\n\n"
     "**A line does what it says, or the run fails**, as it does at the first invariant "
-    "violation. A request must be accepted, unless a condition asks for its outcome. A fault or "
-    "a repair must act; only cuts, losses, `skew` and a plain `heal` need not. It is enough "
-    "that a line acts in one round of a loop, on one node of `all`, or in one combination, "
-    "seed or order. None of this is demanded under `tolerant`, after faults that Wavetank "
-    "adds, or of the scenario in a trace or a finding.\n\n";
+    "violation. A request must be accepted, in every round of a loop, unless a condition expects "
+    "its outcome. A fault or a repair must act, in one round and on one node of `all`; only "
+    "cuts, losses, `pause`, `skew` and a plain `heal` need not, and a link's latency need not "
+    "meet a message. Each seed and each combination is judged alone. `--every-order` demands "
+    "this only in the script's own order. None of it is demanded under `tolerant`, or of a "
+    "finding, which must pass after its fix. The scenario in a trace is judged by this rule only "
+    "if it has failed by it.\n\n";
 
 void scenario_reference(sim_text *out)
 {

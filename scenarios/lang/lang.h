@@ -328,6 +328,7 @@ struct scenario {
     sim_arena arena;
     const char *title, *about;
     bool has_title; /* of its own, and not the file's name */
+    bool is_finding;
     const char **cites;
     size_t cites_n, cites_capacity;
     scenario_section *sections;

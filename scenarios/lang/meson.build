@@ -51,7 +51,6 @@ scenario_files = files(
   'drill_lines.c',
   'editor.c',
   'edits.c',
-  'effects/combinations.c',
   'effects/effects.c',
   'effects/links.c',
   'effects/nodes.c',

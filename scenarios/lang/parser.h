@@ -21,8 +21,6 @@ void lang_unroll_more(lang_parser *p, const char *text);
 bool lang_opens_repeat(const lang_line *line);
 /* Parses a scenario again, from the texts that it has, and reports the parts of its lines. */
 scenario *lang_parse_with_parts(const scenario *s);
-/* The same for another combination.  NULL if that has mistakes. */
-scenario *lang_parse_other_combination(const scenario *s, const char *name);
 /* Adds a copy of the file's text; NULL when there are too many files. */
 const scenario_file *lang_add_file(lang_parser *p, const char *path, const char *text,
                                    size_t len);

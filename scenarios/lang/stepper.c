@@ -177,7 +177,7 @@ bool scenario_stepper_keep_going(scenario_stepper *r)
 
 uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
 {
-    uint64_t hash = r->skewed ^ lang_effects_fingerprint(r);
+    uint64_t hash = r->skewed;
     sim_fold(&hash, r->requests, r->s->names_n + 1);
     sim_fold(&hash, r->counts + r->counters, r->counters_end - r->counters);
     for (size_t i = r->counters; i < r->counters_end; i++)

@@ -95,7 +95,8 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                       .expects = outcome->expects + outcome->waits,
                       .seed = sim_seed(cluster),
                       .digest = sim_digest(cluster),
-                      .line = outcome->line};
+                      .line = outcome->line,
+                      .ends_at_idle_line = outcome->has_missed_fault};
     /* A stored race whose place is gone has tested nothing, although its lines hold. */
     if (j.ending == RUN_END_PASSED && outcome->missing_place)
         j.ending = RUN_END_NOT_APPLICABLE;
@@ -114,7 +115,6 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
         j.lossy_runs = j.caveats.writes_given_up > 0;
         j.lossy_seed = j.seed;
         run_lines_find(s, outcome->skipped, &j.skipped);
-        j.idle = scenario_idle_keys_of(outcome);
     }
     return j;
 }
@@ -152,13 +152,10 @@ static void merge_caveats(run_judgment *all, const run_judgment *part)
     all->has_gone_on |= part->has_gone_on;
     all->ends_at_violation |= part->ends_at_violation;
     keep_first_line(&all->violation_line, part->violation_line);
-    if (all->passed) {
+    if (all->passed)
         run_lines_intersect(&all->skipped, &part->skipped);
-        scenario_idle_keys_intersect(&all->idle, &part->idle);
-    } else {
+    else
         all->skipped = part->skipped;
-        all->idle = part->idle;
-    }
 }
 
 void run_judgment_merge(run_judgment *all, const run_judgment *part)
@@ -170,6 +167,7 @@ void run_judgment_merge(run_judgment *all, const run_judgment *part)
         all->seed = part->seed;
         all->digest = part->digest;
         all->line = part->line;
+        all->ends_at_idle_line = part->ends_at_idle_line;
     }
     if (part->passed)
         merge_caveats(all, part);

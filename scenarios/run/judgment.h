@@ -11,7 +11,7 @@
  * so processes can exchange it, and zero means that there was no run. */
 #ifndef SCENARIOS_RUN_JUDGMENT_H
 #define SCENARIOS_RUN_JUDGMENT_H
-#include "scenarios/lang/idle_lines.h"
+#include "scenarios/lang/scenario.h"
 #include "scenarios/run/lines_not_run.h"
 
 #ifdef __cplusplus
@@ -69,11 +69,11 @@ typedef struct run_judgment {
      * `line` is the line of the user's own file at which it has ended early, or 0. */
     uint64_t seed, digest;
     uint32_t line;
+    bool ends_at_idle_line;
     /* The rest describes only the runs that have passed. */
     run_caveats caveats;
     uint64_t lossy_runs, lossy_seed; /* those that have given up a write, and the first */
     run_lines skipped;               /* in every one of them */
-    scenario_idle_keys idle;         /* the same */
     /* A bit for each invariant: those that have failed some run, and those whose violation a
      * passed run has expected. */
     uint32_t violated, violated_as_expected;

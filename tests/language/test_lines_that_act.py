@@ -1,5 +1,6 @@
 """What the rules of test_no_line_passes_idly.py bring about, and what they must let pass."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -38,7 +39,11 @@ PASSING = {
     "moved_partition": f"{SPLIT}; heal; partition n1 n2 n3 | others",
     "one_round": f"{LED}; for n in n2 n1; hold disk $n; end; {WRITE}; release disk n1 n2",
     "one_node": f"{LED}; isolate n3; disk all slow 5ms; {WRITE}; advance 100ms",
-    "one_combination": f'with first n1 n2; cluster 3; elect $first; {WRITE}; settle',
+    "each_round_is_asked_for": f'{LED}; for n in n1 n2; propose $n "add 1" as w; settle; '
+                               "expect w ok or w refused; end",
+    "repair_in_one_round": f"{LED}; repeat 2; restart all; crash n3; end",
+    "snapshot_on_one_node": f"{LED}; isolate n3; repeat 2; {WRITE}; settle; "
+                            "snapshot all; end",
 }  # fmt: skip
 
 
@@ -73,27 +78,49 @@ def test_the_message_offers_the_repair(t: Case, script: str) -> None:
     assert result.code and all(line in result.out + result.err for line in OFFERS[script])
 
 
-def test_a_line_fails_if_it_acts_in_no_round_or_combination(t: Case) -> None:
-    loop = f'{LED}; for n in n2 n3; propose $n "add 1"; end'
-    run(t, loop).expect(1, out="refused this request")
-    run(t, f"with first n2 n3; cluster 3; elect $first; {WRITE}").expect(
-        1, out="0 passed, 2 failed"
+@pytest.mark.parametrize("rounds", ["n2 n1", "n1 n2", "n1 n2 n1", "n2 n3"])
+def test_a_request_must_be_accepted_in_every_round(t: Case, rounds: str) -> None:
+    loop = f'{LED}; for n in {rounds}; propose $n "add 1"; end'
+    run(t, loop).expect(1, out=["line 4: n2 refused this request", "n = 'n2'"])
+
+
+def test_a_condition_excuses_only_the_round_that_it_sees(t: Case) -> None:
+    loop = f'{LED}; for n in n2 n3; propose $n "add 1" as w; end; expect w refused'
+    run(t, loop).expect(1, out="line 4: n2 refused this request")
+
+
+def test_a_refused_round_explains_a_failure_before_the_last_round(t: Case) -> None:
+    loop = f'{LED}; for n in n2 n1; propose $n "add 1"; converge; expect n1 state "1"; end'
+    run(t, loop).expect(1, out="line 4: n2 refused this request")
+
+
+def test_no_combination_excuses_another(t: Case) -> None:
+    run(t, f"with first n1 n2; cluster 3; elect $first; {WRITE}").expect(
+        1, out=["1 passed, 1 failed", "n1 refused this request"]
     )
 
 
-def test_a_line_fails_if_it_acts_with_no_seed(t: Case) -> None:
-    chance = f"cluster 3; await leader within 2s; {WRITE}"
-    codes = {run(t, chance, "--seed", str(seed)).code for seed in range(1, 9)}
-    assert codes == {0, 1}
-    run(t, chance, "--seeds", "1..8").expect(0)
-    run(t, REFUSED, "--seeds", "1..8").expect(1, out="refused this request")
+@pytest.mark.parametrize("line", [WRITE, "hold n1 -> n2 AppendEntries; advance 200ms"])
+def test_a_range_fails_with_the_seeds_that_fail_alone(t: Case, line: str) -> None:
+    chance = f"cluster 3; await leader within 2s; {line}"
+    failing = [str(seed) for seed in range(1, 7) if run(t, chance, "--seed", str(seed)).code]
+    assert 0 < len(failing) < 6
+    summary = f"{len(failing)} of 6 seeds failed: {', '.join(failing)}"
+    run(t, chance, "--seeds", "1..6").expect(1, out=summary)
 
 
-def test_a_line_fails_if_it_acts_in_no_order(t: Case) -> None:
-    race = 'cluster 3; timeout n1; timeout n2; settle; propose n2 "add 1"'
-    run(t, race).expect(1)
-    run(t, race, "--every-order").expect(0)
-    run(t, REFUSED, "--every-order").expect(1, out="refused this request")
+@pytest.mark.parametrize("faults", [[], ["--drops=1"], ["--crashes=1"]])
+def test_only_the_own_order_is_asked_whether_a_line_acts(t: Case, faults: list[str]) -> None:
+    race = "cluster 3; crash n3; timeout n1; timeout n2; timeout n1; settle"
+    run(t, f"{race}; {WRITE}", "--every-order", *faults).expect(0)
+    run(t, REFUSED, "--every-order", *faults).expect(1, out="line 3: n2 refused this request")
+
+
+@pytest.mark.slow
+def test_another_order_neither_accuses_nor_excuses_a_line(t: Case) -> None:
+    race = "cluster 3; timeout n1; timeout n2; settle"
+    run(t, f"{race}; {WRITE}", "--every-order").expect(0)
+    run(t, f'{race}; propose n2 "add 1"', "--every-order").expect(1, out="n2 refused this")
 
 
 def test_added_faults_suspend_the_rules(t: Case) -> None:
@@ -121,6 +148,31 @@ def test_the_trace_of_such_a_failure_replays_and_has_branches(t: Case) -> None:
     run(t, REFUSED).expect(1)
     t.wavetank("replay", TRACE).expect(0, out=["the same again", "failed"])
     t.wavetank("replay", "--step", TRACE, stdin=":do crash n3\n").expect(0, not_out="diverges")
+
+
+def test_run_judges_the_trace_of_such_a_failure_again(t: Case) -> None:
+    run(t, REFUSED).expect(1)
+    stored = t.read(TRACE)
+    t.wavetank("run", TRACE).expect(1, out="line 3: n2 refused this request")
+    assert t.read(TRACE) == stored
+    t.write("old.trace.jsonl", re.sub(r'"program":"[^"]*"', '"program":"0.16.0"', stored))
+    t.wavetank("run", "old.trace.jsonl").expect(1, out="line 3: n2 refused this request")
+
+
+def test_with_another_seed_such_a_trace_fails_at_another_idle_line(t: Case) -> None:
+    script = f"cluster 3; await leader within 2s; {WRITE}; hold disk n2; release disk n2"
+    ends = {"line 3:" in run(t, script, f"--seed={seed}").out: seed for seed in range(1, 7)}
+    run(t, script, f"--seed={ends[True]}").expect(1, out="line 3:")
+    t.wavetank("run", f"--seed={ends[False]}", TRACE).expect(1, out="line 4: this 'hold'")
+
+
+def test_the_lines_of_another_trace_may_be_idle(t: Case) -> None:
+    script = f"{LED}; hold disk n2; expect n1 term 2 or n1 candidate"
+    run(t, script).expect(1, out="line 4:")
+    t.wavetank("run", TRACE).expect(1, out="line 4:")
+    run(t, REFUSED).expect(1)
+    passed = re.sub(r'"result":"failed","why":"[^"]*"', '"result":"passed","why":""', t.read(TRACE))
+    t.wavetank("run", t.write("passed.trace.jsonl", passed)).expect(0)
 
 
 def test_a_branch_marks_an_idle_line_and_is_saved_so_that_it_passes(t: Case) -> None:

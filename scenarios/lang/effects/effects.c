@@ -5,15 +5,18 @@
 
 #include <string.h>
 
-/* More would only slow down a long loop in which no round acts. */
-enum { OPEN_WATCHES_MAX = 256 };
+enum {
+    OPEN_WATCHES_MAX = 256, /* more would only slow down a long loop in which no round acts */
+    LISTED_MAX = 64,
+};
 
-/* A line as it is written, with all its rounds.  Each call of a definition has its own. */
+/* A line as it is written, with all its rounds.  Each call of a definition has its own.  A
+ * *part* of a line must act by itself: that for one round, or for one node. */
 typedef struct lang_watched_line {
-    uint32_t key;
+    uint64_t key;
     const lang_step *first; /* NULL for a line of the set-up */
     const lang_line *written;
-    const struct lang_watched_line *whole; /* if this is its part for one node; else NULL */
+    const struct lang_watched_line *whole; /* of a part; else NULL */
     bool has_acted, has_rounds_left;
     lang_watch *watches; /* the newest first */
     uint32_t open_n;
@@ -27,7 +30,6 @@ typedef struct lang_effects {
     lang_watched_line **lines;
     size_t lines_n, lines_capacity;
     lang_watched_line *open; /* those with open watches */
-    uint64_t acted_hash;
 } lang_effects;
 
 static uint64_t mix_line(uint64_t hash, const scenario *s, const lang_line *line)
@@ -35,16 +37,16 @@ static uint64_t mix_line(uint64_t hash, const scenario *s, const lang_line *line
     return sim_hash_mix(sim_hash_mix(hash, (uint64_t)(line->file - s->files)), line->number);
 }
 
-static uint32_t key_of(const scenario *s, const lang_line *line, const lang_frame *frame)
+static uint64_t key_of(const scenario *s, const lang_line *line, const lang_frame *frame)
 {
     uint64_t hash = mix_line(1, s, line);
     for (; frame; frame = frame->up)
         if (frame->kind == LANG_IN_DEFINE)
             hash = mix_line(hash, s, frame->line);
-    return (uint32_t)sim_hash_final(hash) | 1;
+    return sim_hash_final(hash) | 1;
 }
 
-static lang_watched_line *find_line(const lang_effects *e, uint32_t key)
+static lang_watched_line *find_line(const lang_effects *e, uint64_t key)
 {
     const sim_map_item *place = sim_map_find(&e->places, key);
     return place ? e->lines[place->value - 1] : NULL;
@@ -79,13 +81,15 @@ static lang_watched_line *line_of_step(lang_run *r)
                                                    .written = step->line});
 }
 
-static lang_watched_line *part_for_node(lang_run *r, const lang_watched_line *whole,
-                                        sim_id node)
+static lang_watched_line *part_for(lang_run *r, const lang_watched_line *whole,
+                                   const lang_watch *w)
 {
-    const uint32_t key = (uint32_t)sim_hash_final(sim_hash_mix(whole->key, node)) | 1;
+    const lang_step *first = w->effect->is_due_in_each_round ? r->step : whole->first;
+    const uint64_t of_round = sim_hash_mix(whole->key, (uint64_t)(first - r->s->steps));
+    const uint64_t key = sim_hash_final(sim_hash_mix(of_round, w->is_alone_for)) | 1;
     return find_or_add_line(
         r, (lang_watched_line){
-               .key = key, .whole = whole, .first = whole->first, .written = whole->written});
+               .key = key, .whole = whole, .first = first, .written = whole->written});
 }
 
 static bool is_open(const lang_watch *w)
@@ -98,8 +102,8 @@ void lang_watch_effect(lang_run *r, lang_watch watch)
     if (!r->watches_effects)
         return;
     lang_watched_line *line = line_of_step(r);
-    if (watch.is_alone_for)
-        line = part_for_node(r, line, watch.is_alone_for);
+    if (watch.is_alone_for || watch.effect->is_due_in_each_round)
+        line = part_for(r, line, &watch);
     if (line->has_acted || line->open_n == OPEN_WATCHES_MAX)
         return;
     lang_watch *kept = sim_arena_take(sim_memory(r->t), sizeof *kept);
@@ -166,10 +170,8 @@ static void review_line(lang_run *r, lang_watched_line *line)
         line->open_n -= !is_open(w);
         line->has_acted |= w->progress == LANG_ACTED;
     }
-    if (line->has_acted) {
+    if (line->has_acted)
         line->open_n = 0;
-        r->effects->acted_hash ^= sim_hash_final(line->key);
-    }
 }
 
 void lang_review_effects(lang_run *r)
@@ -192,9 +194,17 @@ void lang_review_effects(lang_run *r)
     }
 }
 
-uint64_t lang_effects_fingerprint(const lang_run *r)
+static uint32_t trace_line_of(const lang_watched_line *line)
 {
-    return r->effects ? r->effects->acted_hash : 0;
+    return line->first ? line->first->trace_line : line->written->number;
+}
+
+bool lang_is_line_watched(const lang_run *r, uint32_t trace_line)
+{
+    for (size_t i = 0; r->effects && i < r->effects->lines_n; i++)
+        if (trace_line_of(r->effects->lines[i]) == trace_line)
+            return true;
+    return false;
 }
 
 /* ---- the end of the run ------------------------------------------------------------------ */
@@ -203,10 +213,13 @@ uint64_t lang_effects_fingerprint(const lang_run *r)
 static const lang_watch *find_miss(lang_run *r, const lang_watched_line *line, bool is_whole)
 {
     const lang_watch *first = NULL;
-    if (line->has_acted || (line->whole ? line->whole : line)->has_rounds_left)
+    if (line->has_acted)
         return NULL;
+    const bool has_rounds_left = (line->whole ? line->whole : line)->has_rounds_left;
     for (const lang_watch *w = line->watches; w; w = w->next) {
         const lang_effect *effect = w->effect;
+        if (has_rounds_left && !effect->is_due_in_each_round)
+            return NULL;
         const bool may_still_act =
             !is_whole && (is_open(w) || effect->idleness == SCENARIO_IDLE_FAULT);
         if (may_still_act || w->progress == LANG_UNDER_WAY ||
@@ -232,14 +245,25 @@ static scenario_idle_line describe_line(const lang_run *r, const lang_watched_li
                                         scenario_idleness idleness, lang_miss miss)
 {
     const lang_step *step = line->first;
-    scenario_idle_line idle = {.key = line->key,
-                               .idleness = idleness,
-                               .line = step ? step->trace_line : line->written->number,
+    scenario_idle_line idle = {.idleness = idleness,
+                               .line = trace_line_of(line),
                                .step = step ? (size_t)(step - r->s->steps) : SIZE_MAX};
     lang_diagnostic_fill(&idle.where, &r->out->arena,
                          lang_place_of(line->written, step ? step->frame : NULL), miss.hint,
                          miss.text);
     return idle;
+}
+
+/* Of a request that is refused in many rounds, only the first is listed. */
+static bool has_listed_round(const lang_run *r, const lang_watched_line *line)
+{
+    const scenario_outcome *out = r->out;
+    for (size_t i = 0; line->whole && i < out->idle_n; i++) {
+        const lang_step *step = out->idle[i].step == SIZE_MAX ? NULL : &r->s->steps[out->idle[i].step];
+        if (step && step != line->first && key_of(r->s, step->line, step->frame) == line->whole->key)
+            return true;
+    }
+    return false;
 }
 
 void lang_list_idle_lines(lang_run *r, bool is_whole)
@@ -250,14 +274,14 @@ void lang_list_idle_lines(lang_run *r, bool is_whole)
     note_rounds_left(r);
     const lang_effects *e = r->effects;
     scenario_idle_line *idle = NULL;
-    for (size_t i = 0; i < e->lines_n && out->idle_n < SCENARIO_IDLE_KEYS_MAX; i++) {
+    for (size_t i = 0; i < e->lines_n && out->idle_n < LISTED_MAX; i++) {
         const lang_watched_line *line = e->lines[i];
         const lang_watch *w = line->wrong.text ? NULL : find_miss(r, line, is_whole);
-        if (!line->wrong.text && !w)
+        if ((!line->wrong.text && !w) || has_listed_round(r, line))
             continue;
         if (!idle)
             out->idle = idle =
-                sim_arena_take(&out->arena, SCENARIO_IDLE_KEYS_MAX * sizeof *idle);
+                sim_arena_take(&out->arena, LISTED_MAX * sizeof *idle);
         idle[out->idle_n++] =
             w ? describe_line(r, line, w->effect->idleness, w->effect->explain(r, w))
               : describe_line(r, line, line->idleness, line->wrong);

@@ -38,6 +38,7 @@ typedef struct lang_effect {
     /* Optional, when the run has ended: whether a condition asks for what has happened instead.
      */
     bool (*is_asked_for)(lang_run *r, const lang_watch *w);
+    bool is_due_in_each_round; /* else one round of a loop is enough */
 } lang_effect;
 
 struct lang_watch {
@@ -77,17 +78,12 @@ bool lang_time_has_flowed(const lang_run *r); /* in the step at hand */
 void lang_review_effects(lang_run *r); /* after each step */
 /* When the run has ended, fills the outcome's `idle`.  is_whole: it has run all its steps. */
 void lang_list_idle_lines(lang_run *r, bool is_whole);
-uint64_t lang_effects_fingerprint(const lang_run *r);
+bool lang_is_line_watched(const lang_run *r, uint32_t trace_line);
 
 /* ---- verdict.c --------------------------------------------------------------------------- */
 
-/* The lines that are idle here and in the runs that the caller knows, if they may fail. */
-scenario_idle_keys lang_suspect_lines(const scenario *s, const scenario_overrides *o,
-                                      const scenario_outcome *out);
-void lang_fail_at_first_of(const scenario_idle_keys *keys, scenario_outcome *out);
-/* Fails the outcome at the first idle line that nothing excuses. */
-void lang_judge_idle_lines(const scenario *s, const scenario_overrides *o,
-                           scenario_outcome *out);
+/* Fails the outcome at its first idle line, unless its lines may be idle. */
+void lang_judge_idle_lines(lang_run *r, const scenario_overrides *o);
 
 /* ---- requests.c -------------------------------------------------------------------------- */
 

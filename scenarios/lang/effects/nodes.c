@@ -258,8 +258,10 @@ static lang_miss explain_restart_of_all(lang_run *r, const lang_watch *w)
 
 void lang_watch_restart(lang_run *r, const lang_args *a)
 {
-    static const lang_effect started = {SCENARIO_IDLE_REFUSED, review_start, explain_start,
-                                        is_crash_expected};
+    static const lang_effect started = {.idleness = SCENARIO_IDLE_REFUSED,
+                                        .review = review_start,
+                                        .explain = explain_start,
+                                        .is_asked_for = is_crash_expected};
     static const lang_effect nothing = {SCENARIO_IDLE_REFUSED,
                                         .explain = explain_restart_of_all};
     const sim_set nodes = a->fields_n ? r->nodes : lang_meant_nodes(r, a);

@@ -145,10 +145,16 @@ static lang_miss explain_session_request(lang_run *r, const lang_watch *w)
                                    name ? name : "w")};
 }
 
-static const lang_effect acceptance = {SCENARIO_IDLE_REFUSED, review_request, explain_refusal,
-                                       is_request_asked_for};
-static const lang_effect session_acceptance = {SCENARIO_IDLE_REFUSED, review_session_request,
-                                               explain_session_request, is_request_asked_for};
+static const lang_effect acceptance = {.idleness = SCENARIO_IDLE_REFUSED,
+                                       .review = review_request,
+                                       .explain = explain_refusal,
+                                       .is_asked_for = is_request_asked_for,
+                                       .is_due_in_each_round = true};
+static const lang_effect session_acceptance = {.idleness = SCENARIO_IDLE_REFUSED,
+                                               .review = review_session_request,
+                                               .explain = explain_session_request,
+                                               .is_asked_for = is_request_asked_for,
+                                               .is_due_in_each_round = true};
 
 static bool has_uncommitted_entries(const lang_run *r, sim_id node)
 {
@@ -209,8 +215,8 @@ static lang_miss explain_load(lang_run *r, const lang_watch *w)
 
 void lang_watch_load(lang_run *r, const lang_args *a)
 {
-    static const lang_effect traffic = {SCENARIO_IDLE_FAULT, review_load, explain_load,
-                                        is_load_measured};
+    static const lang_effect traffic = {
+        .review = review_load, .explain = explain_load, .is_asked_for = is_load_measured};
     if (a->us)
         lang_watch_effect(r, (lang_watch){.effect = &traffic, .mark = sim_seq(r->t)});
 }

@@ -1,34 +1,9 @@
 /* verdict.c - decides whether an idle line fails its run (see ../idle_lines.h). */
 #include "scenarios/lang/effects/effects.h"
 
-static bool has_key(const scenario_idle_keys *keys, uint32_t key)
-{
-    for (uint32_t i = 0; i < keys->n; i++)
-        if (keys->at[i] == key)
-            return true;
-    return false;
-}
-
 bool scenario_fails_at_idle_lines(const scenario *s)
 {
     return lang_is_strict(s);
-}
-
-scenario_idle_keys scenario_idle_keys_of(const scenario_outcome *outcome)
-{
-    scenario_idle_keys keys = {0};
-    for (size_t i = 0; i < outcome->idle_n; i++)
-        keys.at[keys.n++] = outcome->idle[i].key;
-    return keys;
-}
-
-void scenario_idle_keys_intersect(scenario_idle_keys *keys, const scenario_idle_keys *other)
-{
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < keys->n; i++)
-        if (has_key(other, keys->at[i]))
-            keys->at[kept++] = keys->at[i];
-    keys->n = kept;
 }
 
 static void fail_at(const scenario_idle_line *idle, scenario_outcome *out)
@@ -47,26 +22,6 @@ static bool is_judged(const scenario *s)
     return lang_is_strict(s) && (!s->is_edited || s->judges_lost_writes);
 }
 
-scenario_idle_keys lang_suspect_lines(const scenario *s, const scenario_overrides *o,
-                                      const scenario_outcome *out)
-{
-    scenario_idle_keys keys =
-        is_judged(s) ? scenario_idle_keys_of(out) : (scenario_idle_keys){0};
-    if (o && o->other_runs)
-        scenario_idle_keys_intersect(&keys, &o->other_runs->idle);
-    return keys;
-}
-
-void lang_fail_at_first_of(const scenario_idle_keys *keys, scenario_outcome *out)
-{
-    for (size_t i = 0; i < out->idle_n; i++) {
-        if (has_key(keys, out->idle[i].key)) {
-            fail_at(&out->idle[i], out);
-            return;
-        }
-    }
-}
-
 /* A failed line is then only a consequence.  Anything graver is reported as what it is. */
 static bool has_only_failed(const scenario_outcome *out)
 {
@@ -82,33 +37,41 @@ static const scenario_idle_line *idle_at(const scenario_outcome *out, uint32_t l
     return NULL;
 }
 
-static const scenario_idle_line *first_to_fail(const scenario *s, const scenario_overrides *o,
-                                               const scenario_outcome *out)
+static const scenario_idle_line *first_to_fail(const scenario_outcome *out)
 {
-    const scenario_idle_keys keys =
-        s->combinations_n > 1 ? (scenario_idle_keys){0} : lang_suspect_lines(s, o, out);
     const scenario_idle_line *first = NULL;
-    for (const scenario_idle_line *idle = out->idle; idle < out->idle + out->idle_n; idle++) {
+    for (size_t i = 0; i < out->idle_n; i++) {
+        const scenario_idle_line *idle = &out->idle[i];
         if (idle->idleness == SCENARIO_IDLE_IGNORED && out->result == SCENARIO_PASSED)
             return idle;
-        const bool fails =
-            idle->idleness == SCENARIO_IDLE_WRONG ||
-            (idle->idleness != SCENARIO_IDLE_IGNORED && has_key(&keys, idle->key));
-        if (fails && !first)
+        if (idle->idleness != SCENARIO_IDLE_IGNORED && !first)
             first = idle;
     }
     return first;
 }
 
-void lang_judge_idle_lines(const scenario *s, const scenario_overrides *o,
-                           scenario_outcome *out)
+/* The text of a trace is stored, so only its failure shows that its lines had to act.  With
+ * another seed or engine, the failed line may act, and another be idle. */
+static const scenario_idle_line *fails_again(const lang_run *r, uint32_t failed_line)
 {
+    const scenario_idle_line *same = idle_at(r->out, failed_line);
+    if (same || r->out->result != SCENARIO_PASSED)
+        return same;
+    return lang_is_line_watched(r, failed_line) ? first_to_fail(r->out) : NULL;
+}
+
+void lang_judge_idle_lines(lang_run *r, const scenario_overrides *o)
+{
+    scenario_outcome *out = r->out;
     if (out->failures_n || !(out->result == SCENARIO_PASSED || has_only_failed(out)))
         return;
-    const uint32_t failed_line = o && !s->is_edited ? o->failed_line : 0;
-    const scenario_idle_line *idle = failed_line    ? idle_at(out, failed_line)
-                                     : is_judged(s) ? first_to_fail(s, o, out)
-                                                    : NULL;
+    if (o && o->allows_idle_lines)
+        return;
+    const scenario_idle_line *idle = NULL;
+    if (is_judged(r->s))
+        idle = first_to_fail(out);
+    else if (o && o->failed_line && !r->s->is_edited && !r->s->is_finding)
+        idle = fails_again(r, o->failed_line);
     if (idle)
         fail_at(idle, out);
 }

@@ -49,7 +49,6 @@ typedef struct orders_walk {
     scenario_last_check last_check;
     struct orders_position *position;
     scenario_outcome outcome;      /* the stepper's, during a move */
-    scenario_idle_keys idle;       /* as the latest step has listed them */
     run_judgment judgment;         /* of the run that has ended last */
     sim_text why;                  /* the same */
     uint64_t expects, timed_steps; /* of all runs together */

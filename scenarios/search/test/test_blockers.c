@@ -1,6 +1,5 @@
 /* test_blockers.c - the step of the protocol that a stuck run is blamed on.  Faults stand in
  * for the bugs that would keep a healed cluster in these states. */
-#include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/scenario.h"
 #include "scenarios/search/blockers.h"
 #include "tests/suite.h"
@@ -98,7 +97,7 @@ static void play(fixture *f, const char *text)
     sim_observe(f->cluster, (sim_observer){observe, f});
     scenario_outcome outcome;
     /* A forged message may stay in flight. */
-    const scenario_overrides only_lists = {.other_runs = &(const scenario_other_runs){0}};
+    const scenario_overrides only_lists = {.allows_idle_lines = true};
     scenario_run_with(f->script, f->cluster, &only_lists, NULL, &outcome);
     ck_assert_msg(outcome.result == SCENARIO_PASSED, "%s", outcome.where.text);
     scenario_outcome_free(&outcome);

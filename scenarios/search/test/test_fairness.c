@@ -1,6 +1,5 @@
 /* test_fairness.c - when a cluster may wait.  Each excuse has a case that it covers, and the
  * nearest case that it must not cover. */
-#include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/scenario.h"
 #include "scenarios/search/probes.h"
 #include "tests/suite.h"
@@ -28,7 +27,7 @@ static fixture play(const char *text)
     f.cluster = scenario_cluster(f.script, NULL, &mistakes);
     scenario_outcome outcome;
     /* The faults are only set up here, so they need not have acted. */
-    const scenario_overrides only_lists = {.other_runs = &(const scenario_other_runs){0}};
+    const scenario_overrides only_lists = {.allows_idle_lines = true};
     scenario_run_with(f.script, f.cluster, &only_lists, NULL, &outcome);
     ck_assert_msg(outcome.result == SCENARIO_PASSED, "%s", outcome.where.text);
     scenario_outcome_free(&outcome);

@@ -25,6 +25,7 @@ typedef struct load_name {
     sim_text short_name; /* the same without ".scenario" */
     bool is_in_sweep;    /* it is one of the combinations of a file with a variable of `with` */
     bool is_trace;       /* `path` is that of a trace; see input.h */
+    uint32_t failed_line; /* of that trace, as in scenario_overrides */
     /* Set by `wavetank run` (run/matrix.h), or NULL. */
     const struct matrix_row *row;
     const char *engine; /* of several: each has its own sweep */

@@ -286,7 +286,7 @@ EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const ch
                  .bugs = names,
                  .bugs_n = names_n,
                  .keep_going = keep_going,
-                 .other_runs = &(const scenario_other_runs){0}},
+                 .allows_idle_lines = true},
         .record = TRACE_TYPED,
         .stop = &l.reached,
     };

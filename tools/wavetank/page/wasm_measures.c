@@ -1,6 +1,5 @@
 /* wasm_measures.c - see wasm_measures.h. */
 #include "tools/wavetank/page/wasm_measures.h"
-#include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/roles.h"
 #include "scenarios/run/judgment.h"
 #include "sim/base/memory.h"
@@ -48,7 +47,6 @@ bool wasm_measure_seed(const char *path, const char *text, size_t len, scenario_
 {
     over.seed = &seed;
     over.measures = true;
-    over.other_runs = &(const scenario_other_runs){0}; /* a line may act with another seed */
     if (!seed++)
         parse(path, text, len, &over);
     for (size_t i = 0; i < all.series_n && !mistakes.errors; i++) {

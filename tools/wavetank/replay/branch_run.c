@@ -80,14 +80,17 @@ bool branch_run_is_of_other_version(const trace *stored)
     return strcmp(stored->header.program, TRACE_PROGRAM_VERSION) != 0;
 }
 
+static bool is_older_than(const trace *stored, unsigned minor)
+{
+    const char *version = stored->header.program;
+    return sim_starts_with(version, "0.") && strtoul(version + 2, NULL, 10) < minor;
+}
+
 /* A version without today's early checks went on until the damage. */
 const char *branch_run_awaited(const trace *stored)
 {
     enum { MINOR_WITH_ALL_CHECKS = 15 };
-    const char *version = stored->header.program;
-    const bool lacks_checks = sim_starts_with(version, "0.") &&
-                              strtoul(version + 2, NULL, 10) < MINOR_WITH_ALL_CHECKS;
-    return lacks_checks ? stored->violated : NULL;
+    return is_older_than(stored, MINOR_WITH_ALL_CHECKS) ? stored->violated : NULL;
 }
 
 void branch_run_put_versions(const trace *stored, sim_text *out)
@@ -107,18 +110,21 @@ static bool has_unsafe_step(const trace *t)
     return false;
 }
 
-/* The rules of single steps are checked only if one of them failed the stored run.  So a trace
- * that passed in a release without those rules still replays as the same run. */
-/* The line at which a run of this version has failed; else 0.  See run_why(). */
-static uint32_t failed_line_of(const trace *stored)
+/* The footer has the words of run_why(). */
+uint32_t branch_run_failed_line(const trace *stored)
 {
+    enum { MINOR_WITH_IDLE_LINES = 16 };
     static const char start[] = "line ";
     const char *why = stored->complete ? stored->footer.why : NULL;
-    if (!why || !sim_starts_with(why, start) || branch_run_is_of_other_version(stored))
+    if (!why || !sim_starts_with(why, start) || is_older_than(stored, MINOR_WITH_IDLE_LINES))
+        return 0;
+    if (strcmp(stored->footer.result, run_ending_name(RUN_END_VIOLATION)) == 0)
         return 0;
     return (uint32_t)strtoul(why + strlen(start), NULL, 10);
 }
 
+/* The rules of single steps are checked only if one of them failed the stored run.  So a trace
+ * that passed in a release without those rules still replays as the same run. */
 scenario_overrides branch_run_overrides(const trace *stored)
 {
     const trace_header *header = &stored->header;
@@ -128,7 +134,7 @@ scenario_overrides branch_run_overrides(const trace *stored)
                                 .options = header->overrides,
                                 .options_n = header->overrides_n,
                                 .keep_going = header->keep_going,
-                                .failed_line = failed_line_of(stored),
+                                .failed_line = branch_run_failed_line(stored),
                                 .ignores_steps = !has_unsafe_step(stored)};
 }
 

@@ -172,7 +172,6 @@ void seed_slice_run(const run_settings *s, const load_name *name, seed_slice sli
     player p = {.over = s->over};
     seed_reply reply = {.first = slice.first};
     p.over.seed = &p.seed;
-    p.over.other_runs = &(const scenario_other_runs){0};    /* the tally finds the idle lines */
     if (load_scenario(&p.file, name->path.at, s->features)) /* else the ordinary run says why */
         judge_slice(s, &p, slice, &reply);
     outside_reuse(false);
@@ -223,14 +222,6 @@ void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why)
 {
     add(tally, rest, &(run_judgment){.ending = RUN_END_FAILED, .runs = 1, .seed = rest->first},
         why);
-}
-
-scenario_other_runs seed_tally_other_runs(const seed_tally *tally, const run_variations *range)
-{
-    const run_judgment *j = &tally->judgment;
-    return (scenario_other_runs){.idle = tally->failures_n ? (scenario_idle_keys){0} : j->idle,
-                                 .first_seed = range->first_seed,
-                                 .seeds_n = j->runs};
 }
 
 /* Puts the list of failing seeds before the report on the first of them. */

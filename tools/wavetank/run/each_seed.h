@@ -6,7 +6,6 @@
  * range, so even an engine that keeps state gives the same result with any number of jobs. */
 #ifndef TOOLS_RUN_EACH_SEED_H
 #define TOOLS_RUN_EACH_SEED_H
-#include "scenarios/lang/idle_lines.h"
 #include "tools/wavetank/run/jobs.h"
 
 typedef struct seed_slice {
@@ -30,8 +29,6 @@ void seed_slice_run(const run_settings *s, const load_name *name, seed_slice sli
 void seed_tally_add(seed_tally *tally, seed_slice *rest, const pool_message *reply);
 /* The same if the engine has ended the worker, which fails the first seed of `rest`. */
 void seed_tally_add_loss(seed_tally *tally, seed_slice *rest, const char *why);
-/* For the ordinary run, which fails at a line that was idle with every seed. */
-scenario_other_runs seed_tally_other_runs(const seed_tally *tally, const run_variations *range);
 /* Turns the result of the ordinary run into that of the range, and frees the tally. */
 void seed_tally_finish(seed_tally *tally, const load_name *name, run_result *shown);
 /* Only changes the verdict and the report, so it can be called before that. */

@@ -2,6 +2,7 @@
 #include "tools/wavetank/run/failure_report.h"
 #include "tools/wavetank/io/fit.h"
 #include "tools/wavetank/load/input.h"
+#include "tools/wavetank/replay/branch_run.h"
 #include "tools/wavetank/run/printing.h"
 
 #include <inttypes.h>
@@ -73,6 +74,7 @@ void failure_report_print(const trace *t, const load_name *input, const run_judg
     if (input->is_trace && again) {
         load_keep(input->path.at, &t->header, NULL);
         settings.over = input_overrides_of_trace(&t->header, &settings.over, &arena);
+        settings.over.failed_line = branch_run_failed_line(t);
         settings.stored_trace = input->path.at;
     }
     if (!again || !print_as_run(&name, again->digest, settings))

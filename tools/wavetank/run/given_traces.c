@@ -26,7 +26,8 @@ static void add_trace(const char *path, const run_settings *s, bool may_differ, 
     load_name name = {.path = sim_text_of(path),
                       .root = sim_text_of(""),
                       .file = sim_text_of(t->header.scenario),
-                      .is_trace = true};
+                      .is_trace = true,
+                      .failed_line = branch_run_failed_line(t)};
     outputs_name(t, path, &name.short_name);
     may_differ |= branch_run_is_of_other_version(t) || t->header.unrepeatable || !t->complete;
     if (may_differ && s->out && would_replace(s->out, &name))

@@ -36,7 +36,6 @@ typedef struct task {
     bool is_slice;    /* of --seeds, and not the ordinary run */
     seed_slice seeds; /* those that are left of a slice; the first is also that of the run */
     sweep_slice sweep; /* of a run: it begins with `scenario`, until the task has ended */
-    scenario_other_runs other_seeds; /* of the ordinary run after the slices */
 } task;
 
 typedef struct shared_state { /* of one scenario, for all processes */
@@ -89,10 +88,8 @@ static task task_at(const batch *b, size_t i)
     task t = {.scenario = i,
               .sweep = {.at = i, .end = i + 1},
               .skips_reruns = is_spent(b->finished_cost) || is_spent(b->reported_cost)};
-    if (b->tallies) {
+    if (b->tallies)
         t.seeds.first = b->tallies[i].judgment.seed;
-        t.other_seeds = seed_tally_other_runs(&b->tallies[i], &b->settings->vary);
-    }
     return t;
 }
 
@@ -135,10 +132,8 @@ static run_settings settings_of(const batch *b, const task *t)
     }
     if (row && row->over)
         settings.over = *row->over;
-    if (b->tallies) {
+    if (b->tallies)
         settings.over.seed = &t->seeds.first;
-        settings.over.other_runs = &t->other_seeds;
-    }
     return settings;
 }
 

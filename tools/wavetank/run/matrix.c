@@ -102,6 +102,7 @@ static entry read_entry(matrix *m, const load_name *name, const scenario_overrid
     if (name->is_trace) {
         scenario_overrides *own = sim_arena_take(&m->arena, sizeof *own);
         *own = input_overrides_of_trace(load_kept_header(path), over, &m->arena);
+        own->failed_line = name->failed_line;
         e.row.over = own;
     }
     m->has_mistakes |= !e.row.title || e.is_refused;
