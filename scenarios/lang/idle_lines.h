@@ -4,12 +4,12 @@
  *     disk n3 fail           # idle if n3 writes nothing afterwards
  *
  * A request is *idle* if it is refused in any round of a loop, and another line if it acts in
- * none of its rounds.  That is judged when the run has ended, so no event depends on it.  No other
- * seed, combination or order has a say.
+ * none of its rounds.  That is judged when the run has ended, so no event depends on it.  No
+ * other seed, combination or order has a say.
  *
- * scenario_run_with() lists the idle lines in its outcome, and fails at the first.  It only lists
- * them in a stored text, and with `allows_idle_lines` (scenario_overrides); so does a stepper.
- * Nothing is listed under `tolerant`. */
+ * scenario_run_with() lists the idle lines in its outcome, and fails at the first.  It only
+ * lists them in a stored text, and with `allows_idle_lines` (scenario_overrides); so does a
+ * stepper. Nothing is listed under `tolerant`. */
 #ifndef SCENARIOS_LANG_IDLE_LINES_H
 #define SCENARIOS_LANG_IDLE_LINES_H
 #include "scenarios/lang/scenario.h"

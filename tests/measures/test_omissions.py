@@ -20,7 +20,8 @@ def row(out: str, name: str) -> str:
 
 def test_a_row_counts_the_seeds_without_a_value(t: Case) -> None:
     script = 'cluster 3; prepare "a"; await leader within 5s; isolate n1; section "b"; '
-    script += 'load bob "add 1" every 100ms at n2 timeout 100ms; advance 250ms'
+    script += 'load bob "add 1" every 100ms at n2 timeout 100ms; advance 250ms; '
+    script += "expect outage at least 0ms"
     out = t.wavetank("run", "--measure", "--seeds", "1..12", write(t, script)).expect(0).out
     values = t.read("out/measures/x.csv").count(",write_latency,")
     assert 0 < values < 12

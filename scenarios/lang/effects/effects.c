@@ -259,8 +259,10 @@ static bool has_listed_round(const lang_run *r, const lang_watched_line *line)
 {
     const scenario_outcome *out = r->out;
     for (size_t i = 0; line->whole && i < out->idle_n; i++) {
-        const lang_step *step = out->idle[i].step == SIZE_MAX ? NULL : &r->s->steps[out->idle[i].step];
-        if (step && step != line->first && key_of(r->s, step->line, step->frame) == line->whole->key)
+        const lang_step *step =
+            out->idle[i].step == SIZE_MAX ? NULL : &r->s->steps[out->idle[i].step];
+        if (step && step != line->first &&
+            key_of(r->s, step->line, step->frame) == line->whole->key)
             return true;
     }
     return false;
@@ -280,8 +282,7 @@ void lang_list_idle_lines(lang_run *r, bool is_whole)
         if ((!line->wrong.text && !w) || has_listed_round(r, line))
             continue;
         if (!idle)
-            out->idle = idle =
-                sim_arena_take(&out->arena, LISTED_MAX * sizeof *idle);
+            out->idle = idle = sim_arena_take(&out->arena, LISTED_MAX * sizeof *idle);
         idle[out->idle_n++] =
             w ? describe_line(r, line, w->effect->idleness, w->effect->explain(r, w))
               : describe_line(r, line, line->idleness, line->wrong);
