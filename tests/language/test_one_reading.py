@@ -1,0 +1,26 @@
+"""Lines that a reader can take in only one way: the run does that, or it fails and says why."""
+
+import pytest
+from harness import Case
+from short_scripts import run
+
+LED = "cluster 3; elect n1"
+WRITE = 'propose n1 "add 1"'
+
+
+@pytest.mark.parametrize("setup", ["", "option disk_latency 20ms..30ms;"])
+def test_a_restart_finishes_the_writes_of_a_running_node(t: Case, setup: str) -> None:
+    script = f"""cluster 3; {setup} elect n1; {WRITE}; await n2 last 2 within 1s
+        expect n2 durable 1; restart n2; expect n2 up last 2"""
+    run(t, script).expect(0)
+
+
+@pytest.mark.parametrize(
+    ("fault", "word"), [("hold disk n1", "held"), ("disk n1 slow 50ms", "slow")]
+)
+def test_a_restart_does_not_choose_for_a_hindered_disk(t: Case, fault: str, word: str) -> None:
+    start = f"{LED}; {fault}; {WRITE}; advance 10ms"
+    said = [f"its {word} disk", "'crash n1'", "'shutdown n1'"]
+    run(t, f"{start}; restart n1").expect(1, out=said)
+    run(t, f"{start}; crash n1; restart n1; expect n1 last 1").expect(0)
+    run(t, f"{start}; shutdown n1; restart n1; expect n1 last 2").expect(0)
