@@ -209,6 +209,14 @@ bool sim_reactions_watch_link(const sim *t, sim_id from, sim_id to)
     return false;
 }
 
+bool sim_reactions_catch_all(const sim *t, sim_id from, sim_id to)
+{
+    for (const rule *r = t->network.reactions; r; r = r->next)
+        if (sim_has(r->links[from], to) && !r->given.type && !r->given.id)
+            return true;
+    return false;
+}
+
 uint64_t sim_reactions_fingerprint(const sim *t)
 {
     uint64_t hash = 0;

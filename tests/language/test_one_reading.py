@@ -24,3 +24,27 @@ def test_a_restart_does_not_choose_for_a_hindered_disk(t: Case, fault: str, word
     run(t, f"{start}; restart n1").expect(1, out=said)
     run(t, f"{start}; crash n1; restart n1; expect n1 last 1").expect(0)
     run(t, f"{start}; shutdown n1; restart n1; expect n1 last 2").expect(0)
+
+
+@pytest.mark.parametrize(
+    ("links", "has_quorum"),
+    [
+        ("n1 <-> n2 n3", False),
+        ("n1 -> n2 n3", False),
+        ("n1 <-> n2", True),
+        ("n1 -> n2 n3 AppendEntries", True),
+    ],
+)
+@pytest.mark.parametrize("fault", ["hold {}", 'ignore {} "it is deaf"'])
+def test_a_leader_needs_a_quorum_that_hears_it(
+    t: Case, fault: str, links: str, has_quorum: bool
+) -> None:
+    check = "expect leader n1" if has_quorum else "expect not leader n1"
+    script = f"{LED}; {fault.format(links)}; await leader within 5s; {check}; advance 100ms"
+    run(t, script).expect(0)
+
+
+def test_a_released_link_counts_for_the_quorum_again(t: Case) -> None:
+    script = f'{LED}; ignore n1 -> n2 n3 "it is deaf"; {WRITE}; settle'
+    run(t, f"{script}; expect leader").expect(1, out="which has no quorum")
+    run(t, f"{script}; release n1 -> n2; expect leader").expect(0)

@@ -665,7 +665,8 @@ const scenario_command_info lang_node_conditions[] = {
      .summary = "The nodes are leaders; without nodes, the cluster has a leader.",
      .text = "The cluster's leader is the one with the highest term among the nodes that are "
              "not crashed. `expect leader` and `await leader` also need its quorum: a majority "
-             "that is up, is not cut off from it, and has no higher term. `no leader`, `never "
+             "that is up, is not cut off from it, and has no higher term. A link counts as cut if "
+             "all its messages are lost, held or ignored. `no leader`, `never "
              "leader` and the selector do not. `expect n3 leader` holds for any node in that "
              "role, also of an older term. `other than old` is also written `!= old`. With a "
              "site instead of a node, it holds if the leader is there.",
