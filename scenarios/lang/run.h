@@ -87,6 +87,7 @@ struct lang_run {
     sim_deferred deferred; /* see lang_complete_writes_before() */
     sim_set faulty_disks;               /* since their last `disk … ok` */
     sim_set parted[SIM_NODES_MAX + 1]; /* the links that a `partition` has cut, until healed */
+    sim_set isolated[SIM_NODES_MAX + 1]; /* those that `isolate` has cut, by the isolated node */
     struct lang_laid_shape *laid_shapes; /* those that no `heal` has ended (cut_shape.c) */
 };
 

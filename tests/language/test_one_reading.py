@@ -48,3 +48,41 @@ def test_a_released_link_counts_for_the_quorum_again(t: Case) -> None:
     script = f'{LED}; ignore n1 -> n2 n3 "it is deaf"; {WRITE}; settle'
     run(t, f"{script}; expect leader").expect(1, out="which has no quorum")
     run(t, f"{script}; release n1 -> n2; expect leader").expect(0)
+
+
+FIVE = "cluster 5; site east n1 n2; site west n3 n4; site north n5; elect n1"
+
+
+@pytest.mark.parametrize(
+    ("isolate", "partition"),
+    [
+        ("isolate n1", "partition n1 n2 n3 | n4 n5"),
+        ("isolate n5", "partition n1 n2 | n5 others"),
+        ("isolate n1", "partition leader n2 | others"),
+        ("isolate old", "partition old n2 | others"),
+        ("isolate east", "partition east north | west"),
+    ],
+)
+def test_a_group_cannot_name_an_isolated_node(t: Case, isolate: str, partition: str) -> None:
+    start = f"{FIVE}; let old = leader"
+    run(t, f"{start}; {isolate}; {partition}").expect(1, out=["is still isolated", "'heal'"])
+    run(t, f"{start}; {isolate}; heal; {partition}").expect(0)
+    run(t, f"{start}; {partition}; {isolate}").expect(0)
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "isolate n5; partition n1 n2 | others",
+        "isolate n5; partition leader | followers",
+        "isolate n5; partition n1 n2 | n3 n4 | n5",
+        "isolate n2; partition east | west north",
+        "isolate east; partition n1 n2 | n3 | n4 n5",
+        "let rest = followers; isolate n5; partition n1 | rest",
+        "isolate n1; heal n1; partition n1 n2 | others",
+        "isolate n1; heal n1 <-> n2; partition n1 n2 | others",
+        "cut n1 <-> n2; partition n1 n2 n3 | n4 n5",
+    ],
+)
+def test_other_cuts_add_up(t: Case, lines: str) -> None:
+    run(t, f"{FIVE}; {lines}").expect(0)
