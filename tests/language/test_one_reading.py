@@ -86,3 +86,10 @@ def test_a_group_cannot_name_an_isolated_node(t: Case, isolate: str, partition: 
 )
 def test_other_cuts_add_up(t: Case, lines: str) -> None:
     run(t, f"{FIVE}; {lines}").expect(0)
+
+
+def test_a_partition_with_others_fits_each_size_of_cluster(t: Case) -> None:
+    start = "with cluster 3 5; elect n1"
+    run(t, f"{start}; partition n1 | n2 n3 | others; advance 1s; expect n1 term 1").expect(0)
+    run(t, f"{start}; partition n1 | n2 n3 others; elect n2; expect n1 term 1").expect(0)
+    run(t, f"{start}; partition n1 n2 n3 | others").expect(1, out="there are no others")
