@@ -93,3 +93,12 @@ def test_a_partition_with_others_fits_each_size_of_cluster(t: Case) -> None:
     run(t, f"{start}; partition n1 | n2 n3 | others; advance 1s; expect n1 term 1").expect(0)
     run(t, f"{start}; partition n1 | n2 n3 others; elect n2; expect n1 term 1").expect(0)
     run(t, f"{start}; partition n1 n2 n3 | others").expect(1, out="there are no others")
+
+
+@pytest.mark.parametrize("restart", ["restart n3 wiped", "restart n3 from monday"])
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_lost_disk_excuses_no_later_acknowledgment(t: Case, restart: str) -> None:
+    script = f"""cluster 5; elect n1; backup n3 as monday; crash n3; {restart}; converge
+        crash n2 n4 n5; hold disk n3; {WRITE}; settle"""
+    run(t, script).expect(0, not_out="excused")
+    run(t, script, "--bug", "reply_before_durable").expect(1, out="n3 acknowledges entry 2")

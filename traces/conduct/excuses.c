@@ -8,7 +8,7 @@
  * correct node keeps them whatever it has been told, so the fault excuses only the step in
  * which it strikes.  For example, if n1 was wiped and n2 has heard of it since, n2 must still
  * refuse a candidate whose log is behind its own.  Nor may n2 acknowledge an entry before its
- * own disk has it. */
+ * own disk has it, and after its wipe, nor may n1. */
 #include "traces/conduct/review.h"
 #include "traces/model/scripted_steps.h"
 
@@ -43,7 +43,9 @@ void excuses_follow(review *r, const trace_event *e)
     } else if (trace_is_heard(e)) {
         s->is_misled |= r->messages[trace_send_of(r->t, e)->seq].misleads;
     } else if (replaces_data(r, e)) {
-        s->is_misled = s->has_lost_data = true;
+        s->is_misled = true;
+        s->data_loss = e;
+        s->promises.n = 0;
         s->sent_term_max = s->bound_term = 0;
         s->dropped_vote = NULL;
     }
@@ -60,21 +62,29 @@ static bool needs_only_own_state(conduct_rule rule)
            rule == FIGURE_2_candidate_names_its_log || rule == FIGURE_2_leader_needs_quorum;
 }
 
-/* A leader counts the copies of others too, and after a loss the node's disk is uncertain. */
+/* A restart that replaces the disk shows what the new one has, and damage does not. */
+static bool has_known_disk(const server *s, const trace_event *step)
+{
+    const trace_event *loss = s->data_loss;
+    return !loss ||
+           (loss->kind == SIM_EVENT_RESTART && loss < step && loss != s->reaction.input);
+}
+
+/* A leader counts the copies of others too. */
 static bool concerns_only_own_disk(const review *r, const server *s, conduct_rule rule)
 {
-    return rule == FIGURE_2_entries_are_saved && !s->has_lost_data &&
+    return (rule == FIGURE_2_entries_are_saved || rule == THESIS_snapshot_is_saved) &&
            review_node(r, s->id)->role_id != SIM_LEADER;
 }
 
-bool excuses_cover(const review *r, const server *s, conduct_rule rule)
+bool excuses_cover(const review *r, const server *s, conduct_rule rule, const trace_event *step)
 {
     if (!s->is_misled)
         return false;
     const trace_event *input = s->reaction.input;
-    if (!input || !(needs_only_own_state(rule) || concerns_only_own_disk(r, s, rule)))
+    if (!input || (input->kind == SIM_EVENT_DELIVER && is_forgery(trace_send_of(r->t, input))))
         return true;
-    if (input->kind == SIM_EVENT_DELIVER)
-        return is_forgery(trace_send_of(r->t, input));
-    return input->kind == SIM_EVENT_RESTART && s->has_lost_data;
+    if (concerns_only_own_disk(r, s, rule))
+        return !has_known_disk(s, step);
+    return !needs_only_own_state(rule) || (input->kind == SIM_EVENT_RESTART && s->data_loss);
 }

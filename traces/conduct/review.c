@@ -102,7 +102,7 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
     b->is_unsafe = r->has_passed && !r->lacks_proof && is_of_safety;
-    b->has_excuse = excuses_cover(r, s, rule);
+    b->has_excuse = excuses_cover(r, s, rule, step);
     b->row = row_of(r, b->deed);
     find_terms(r, s, step, b);
     return b;

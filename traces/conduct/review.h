@@ -129,7 +129,7 @@ typedef struct server {
     sim_id dropped_for;              /* the candidate of the vote before that change */
 
     /* Faults outside Raft's model (excuses.c). */
-    bool has_lost_data;
+    const trace_event *data_loss; /* the latest one, or NULL */
     bool is_misled;
 
     /* What its own files must keep (restarts.c). */
@@ -375,8 +375,10 @@ bool commits_need_own_copy(const review *r, const server *s, uint64_t index);
 
 /* Takes each event, before the rules do. */
 void excuses_follow(review *r, const trace_event *e);
-/* Whether a fault outside Raft's model can have made the server break this rule now. */
-bool excuses_cover(const review *r, const server *s, conduct_rule rule);
+/* Whether a fault outside Raft's model can have made the server break this rule in that step.
+ */
+bool excuses_cover(const review *r, const server *s, conduct_rule rule,
+                   const trace_event *step);
 
 /* ---- logs.c ---- */
 
