@@ -20,7 +20,7 @@ enum { WINDOW_EVENTS = 1 << 17 };
 typedef struct broken_rule {
     const trace_rule *rule;
     sim_id node;
-    uint64_t seq;
+    uint64_t seq, input_seq;
     sim_us at_us;
     uint32_t line;
     char deed[512];
@@ -54,10 +54,11 @@ bool step_watch_is_needed(const sim_engine *engine, bool has_bugs)
     return engine != &sim_engine_native || has_bugs;
 }
 
-/* A step goes on after its writes, as long as they take no time. */
-static bool is_same_step(const broken_rule *first, sim_id node, const trace_event *e)
+/* A step has one input, and goes on after its writes, as long as they take no time. */
+static bool is_same_step(const broken_rule *a, const broken_rule *b)
 {
-    return node == first->node && e->at_us == first->at_us && e->line == first->line;
+    return a->node == b->node && a->input_seq == b->input_seq && a->at_us == b->at_us &&
+           a->line == b->line;
 }
 
 static void add_findings(const trace *t, const trace_breaches *found, step_findings *out)
@@ -67,13 +68,16 @@ static void add_findings(const trace *t, const trace_breaches *found, step_findi
     for (size_t i = 0; i < found->n; i++) {
         const trace_breach *breach = &found->at[i];
         const trace_event *event = &t->events[breach->seq - 1];
-        if (!breach->is_unsafe || (out->n && !is_same_step(out->at, breach->node, event)))
+        if (!breach->is_unsafe)
             continue;
         broken_rule broken = {.rule = breach->rule,
                               .node = breach->node,
                               .seq = bare_trace_run_seq(event),
+                              .input_seq = bare_trace_run_seq(trace_breach_input(t, breach)),
                               .at_us = event->at_us,
                               .line = event->line};
+        if (out->n && !is_same_step(out->at, &broken))
+            continue;
         (void)snprintf(broken.deed, sizeof broken.deed, "%s", breach->deed);
         SIM_LIST_ADD(out, broken);
     }

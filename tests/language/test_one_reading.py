@@ -102,3 +102,18 @@ def test_a_lost_disk_excuses_no_later_acknowledgment(t: Case, restart: str) -> N
         crash n2 n4 n5; hold disk n3; {WRITE}; settle"""
     run(t, script).expect(0, not_out="excused")
     run(t, script, "--bug", "reply_before_durable").expect(1, out="n3 acknowledges entry 2")
+
+
+# In one `settle`, n3 first takes a heartbeat that does not fit, and then votes for an outdated log.
+TWO_INPUTS = """cluster 5; bug vote_by_length; bug ack_unverified_tail; bug no_noop
+    preset log n4 "1@1 2@1 3@1 4@1 5@1"; preset log n3 "1@1 2@2"; preset log n1 n2 n5 "1@1"
+    preset term n1 n2 n5 2; preset term n4 3; crash n4; cut n1 <-> n3; elect n1; heal
+    restart n4; cut n4 <-> n1 n2 n5; cut n3 -> n1 n4; heartbeat n1; timeout n4; settle"""
+
+
+@pytest.mark.usefixtures("planted_bugs")
+def test_two_inputs_at_one_time_are_two_steps(t: Case) -> None:
+    run(t, f'{TWO_INPUTS}; expect violation "Log Matching"').expect(0)
+    run(t, f'{TWO_INPUTS}; expect violation "Leader Completeness"').expect(1)
+    only_second = TWO_INPUTS.replace("heartbeat n1; ", "")
+    run(t, f'{only_second}; expect violation "Leader Completeness"').expect(0)

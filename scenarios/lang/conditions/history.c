@@ -492,7 +492,8 @@ const scenario_command_info lang_history_conditions[] = {
              "invariant is checked after the violation. If the engine or the simulator cannot "
              "go on, the scenario fails. The verdict names the invariant, and `run --verbose` "
              "tells how it came about. The rules that need the run's trace are judged only at "
-             "that line, and only the first step that breaks one counts. The name may have _ "
+             "that line, and only the first step that breaks one counts. A step is a node's "
+             "reaction to one input. The name may have _ "
              "instead of spaces.",
      .example = "cluster 3\nbug vote_twice\ncut n1 <-> n2\ntimeout n1\ntimeout n2\nsettle\n"
                 "expect violation \"Election Safety\"\nexpect n1 n2 leader term 1\n",
