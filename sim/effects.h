@@ -42,7 +42,8 @@ typedef struct sim_deferred {
     sim_set nodes;
     sim_set ordinary; /* those among them whose disk is not slow */
 } sim_deferred;
-void sim_writes_stop_deferring(sim *t, sim_deferred *add_to);
+/* After a request, a slow disk's earlier writes count as deferred too. */
+void sim_writes_stop_deferring(sim *t, bool was_requested, sim_deferred *add_to);
 /* Makes those writes of these nodes durable, unless their disk is held. */
 void sim_writes_complete_deferred(sim *t, sim_set nodes);
 

@@ -88,12 +88,13 @@ void sim_writes_defer(sim *t)
     }
 }
 
-void sim_writes_stop_deferring(sim *t, sim_deferred *add_to)
+void sim_writes_stop_deferring(sim *t, bool was_requested, sim_deferred *add_to)
 {
     for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
         const uint64_t last = sim_disk_last_number(&n->disk);
         const bool has_written = last > n->disk.last_before_deferring;
-        if (n->disk.defers && sim_disk_busy(&n->disk) && (n->disk.slow || has_written)) {
+        if (n->disk.defers && sim_disk_busy(&n->disk) &&
+            (has_written || (n->disk.slow && was_requested))) {
             n->disk.deferred = last;
             add_to->nodes |= sim_one(n->id);
             if (!n->disk.slow)

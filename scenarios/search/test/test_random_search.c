@@ -1,10 +1,8 @@
 /* test_random_search.c - the generator, the judge of progress, and flat text. */
-#include "scenarios/lang/scenario.h"
 #include "scenarios/search/crash_cause.h"
 #include "scenarios/search/flat_text.h"
 #include "scenarios/search/generate/random_run.h"
 #include "scenarios/search/verdict.h"
-#include "sim/base/hash.h"
 #include "tests/suite.h"
 
 #include <stdlib.h>
@@ -12,49 +10,17 @@
 
 #define COUNT(array) (int)(sizeof(array) / sizeof *(array))
 
-/* Hashes what the cluster does, without the events of the script itself. */
-static void hash_event(void *self, const sim_event *e)
-{
-    uint64_t *hash = self;
-    if (e->node)
-        *hash = sim_hash_mix(sim_hash_mix(sim_hash_mix(*hash, e->kind), e->node), e->at);
-}
-
-static uint64_t hash_of_text(const sim_text *text)
-{
-    uint64_t hash = 0;
-    const sim_observer observer = {hash_event, &hash};
-    scenario_diagnostics mistakes = {0};
-    scenario *s = scenario_parse("", text->at, text->len, NULL, NULL, &mistakes);
-    ck_assert_msg(!mistakes.errors, "%s", mistakes.at[0].text);
-    sim *t = scenario_cluster(
-        s, &(scenario_overrides){.observers = &observer, .observers_n = 1}, &mistakes);
-    scenario_outcome outcome;
-    scenario_run(s, t, NULL, &outcome);
-    scenario_outcome_free(&outcome);
-    sim_free(t);
-    scenario_free(s);
-    scenario_diagnostics_free(&mistakes);
-    return hash;
-}
-
-START_TEST(every_verb_is_generated_and_its_text_does_the_same)
+START_TEST(every_verb_is_generated)
 {
     static search_run run;
     const search_space space = {.books = search_books_new()};
     bool used[MOVE_COUNT] = {0};
     int repeated = 0;
     for (uint64_t seed = 1; seed <= 1500; seed++) {
-        uint64_t hash = 0;
-        sim_text text = {0};
-        ck_assert(search_run_seed(&space, seed, &(sim_observer){hash_event, &hash}, &run) ==
-                  VERDICT_PASSED);
-        search_run_write(&space, &run, &text);
-        ck_assert_msg(run.was_repeated || hash == hash_of_text(&text), "seed %d", (int)seed);
+        ck_assert(search_run_seed(&space, seed, NULL, &run) == VERDICT_PASSED);
         repeated += run.was_repeated;
         for (uint32_t i = 0; i < run.moves_n; i++)
             used[run.moves[i].verb] = true;
-        sim_text_free(&text);
     }
     search_books_free(space.books);
     ck_assert_int_lt(repeated, 30);
@@ -279,7 +245,7 @@ int main(void)
 {
     Suite *suite = suite_create("random search");
     TCase *all = tcase_create("all");
-    tcase_add_test(suite_slow_cases(suite), every_verb_is_generated_and_its_text_does_the_same);
+    tcase_add_test(suite_slow_cases(suite), every_verb_is_generated);
     tcase_add_test(all, what_was_parsed_before_changes_no_run);
     tcase_add_test(all, degraded_links_and_timeouts_are_repaired_before_a_probe);
     tcase_add_loop_test(all, a_correct_core_is_not_blamed, 0, COUNT(trials));

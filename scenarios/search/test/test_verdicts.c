@@ -39,7 +39,7 @@ static const struct {
      EXCUSE_NONE},
     {"a torn pending write, by selector",
      DOUBLE_VOTE("", PENDING_WRITE "torn crash leader\n" REBOOT), EXCUSE_NONE},
-    {"a wipe that is skipped", DOUBLE_VOTE("tolerant\n", "restart n1 wiped\n"), EXCUSE_NONE},
+    {"damage that is skipped", DOUBLE_VOTE("tolerant\n", "corrupt disk n1 entry 9\n"), EXCUSE_NONE},
     {"a wiped disk", DOUBLE_VOTE("", "crash n1\nrestart n1 wiped\n"), EXCUSE_DISK},
     {"a restart", DOUBLE_VOTE("", "crash n1\nrestart n1\n"), EXCUSE_NONE},
     {"a corrupt entry", DOUBLE_VOTE("", "corrupt disk n1 entry 1\n"), EXCUSE_DISK},
@@ -210,7 +210,7 @@ END_TEST
 START_TEST(a_note_of_the_author_is_no_skipped_command)
 {
     const search_verdict v =
-        judge("cluster 3\ntolerant\nnote \"skipped: nothing\"\nrestart n1\n");
+        judge("cluster 3\ntolerant\nnote \"skipped: nothing\"\nresume n1\n");
     ck_assert_uint_eq(v.skipped_n, 1);
     ck_assert_uint_eq(v.skipped[0], 4);
 }
