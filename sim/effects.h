@@ -15,6 +15,7 @@ typedef struct sim_tally {
     uint64_t writes_done;   /* or lost */
     uint64_t disk_failures; /* that have stopped the node */
     uint64_t damage_found;  /* by its starts */
+    bool has_led;
     /* What is so now. */
     uint32_t write_errors, read_errors; /* that are still to come */
     sim_us slowness;                    /* of its disk */

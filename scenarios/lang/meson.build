@@ -52,6 +52,7 @@ scenario_files = files(
   'editor.c',
   'edits.c',
   'effects/effects.c',
+  'effects/hints.c',
   'effects/links.c',
   'effects/nodes.c',
   'effects/requests.c',

@@ -11,6 +11,7 @@ sim_tally sim_tally_of(const sim *t, sim_id node)
     return (sim_tally){.writes_done = n->disk.done,
                        .disk_failures = n->disk.failures,
                        .damage_found = n->disk.damage_found,
+                       .has_led = n->has_led,
                        .write_errors = n->disk.write_errors,
                        .read_errors = n->disk.read_errors,
                        .slowness = n->disk.slow,

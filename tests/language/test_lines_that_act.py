@@ -22,6 +22,17 @@ PASSING = {
     "accepted_and_lost": f"{LED}; isolate n1; {WRITE}; elect n2; heal; converge",
     "change_is_sent_again": "cluster 5; elect n1; remove n5; remove n4; converge; "
                             "expect n1.voters == 3",
+    "denial_at_a_deposed_leader": f"{LED}; elect n2; isolate n1; {WRITE} as w; expect not w ok",
+    "denial_after_a_restart": f"{LED}; crash all; restart n1; {WRITE} as w; expect not w ok",
+    "denial_for_a_client": f'{LED}; crash n1 n2; request alice "add 1" as w; never w ok within 1s',
+    "denial_at_a_cut_off_leader": f"{SPLIT}; {WRITE} as w; never w ok within 1s",
+    "double_denial": f"cluster 3; {WRITE} as w; never not w refused within 10ms",
+    "drift_before_a_start": f"{LED}; crash n3; drift n3 10%; advance 100ms; restart n3",
+    "drift_before_a_crash": f"{LED}; drift n3 10%; advance 100ms; crash n3",
+    "drift_of_one_running_node": f"{LED}; crash n3; drift all 10%; advance 100ms",
+    "drift_of_a_paused_node": f"{LED}; pause n3; drift n3 10%; advance 100ms",
+    "idle_pause": f"{LED}; pause n3; resume n3",
+    "unused_latency": f"{LED}; link n2 <-> n3 latency 1s; advance 100ms",
     "plain_heal": f"{LED}; heal; heal",
     "restart_shuts_down": f"{LED}; restart n2; expect event crash n2 how shutdown and n2 up",
     "restart_all_starts_the_rest": f"{LED}; crash n2; restart all; expect event restart 1 times",
@@ -67,8 +78,6 @@ OFFERS = {
     f"{LED}; partition n1 | n3": ["partition n1 | n3 | others", "cut n1 <-> n3"],
     f"{SPLIT}; partition n1 n2 n3 | n4 n5": ["heal"],
     f"{LED}; expect not all up": ["expect not n1 n2 n3 up", "expect any n1 n2 n3 not up"],
-    REFUSED: ["not_leader", 'request alice "add 1"', "as w", "expect w refused"],
-    f"{LED}; restart all": ["shutdown all"],
 }
 
 
@@ -84,6 +93,13 @@ def test_a_request_must_be_accepted_in_every_round(t: Case, rounds: str) -> None
     run(t, loop).expect(1, out=["line 4: n2 refused this request", "n = 'n2'"])
 
 
+def test_every_round_counts_when_many_requests_wait(t: Case) -> None:
+    backlog = 'repeat 50; request alice "add 1"; advance 1us; end'
+    run(t, f"{LED}; {backlog}; advance 2s").expect(0)
+    first = 'pause n2; propose n2 "add 1"'
+    run(t, f"{LED}; {first}; {backlog}; resume n2; advance 2s").expect(1, out="line 4: n2 refused")
+
+
 def test_a_condition_excuses_only_the_round_that_it_sees(t: Case) -> None:
     loop = f'{LED}; for n in n2 n3; propose $n "add 1" as w; end; expect w refused'
     run(t, loop).expect(1, out="line 4: n2 refused this request")
@@ -92,6 +108,10 @@ def test_a_condition_excuses_only_the_round_that_it_sees(t: Case) -> None:
 def test_a_refused_round_explains_a_failure_before_the_last_round(t: Case) -> None:
     loop = f'{LED}; for n in n2 n1; propose $n "add 1"; converge; expect n1 state "1"; end'
     run(t, loop).expect(1, out="line 4: n2 refused this request")
+
+
+def test_a_denial_that_fails_is_reported_itself(t: Case) -> None:
+    run(t, f"{REFUSED} as w; expect not w refused").expect(1, out="line 4: expected")
 
 
 def test_no_combination_excuses_another(t: Case) -> None:

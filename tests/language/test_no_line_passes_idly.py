@@ -106,7 +106,11 @@ COMMANDS: dict[str, list[str] | str] = {
     ],
     "torn": ["cluster 3; crash n2; !torn crash n2"],
     "skew": "the clock always jumps",
-    "drift": [f"{LED}; !drift n2 50%; {WRITE}; converge"],
+    "drift": [
+        f"{LED}; !drift n2 50%; {WRITE}; converge",
+        f"{LED}; crash n3; !drift n3 10%; advance 100ms",
+        f"{LED}; !drift n3 10%; crash n3; advance 100ms; drift n3 0%; restart n3",
+    ],
     "backup": "a disk can always be copied",
     "timeout": [f"{SPARE}; !timeout n4; settle", "cluster 3; crash n1; !timeout n1"],
     "heartbeat": [f"{LED}; !heartbeat n2"],
@@ -137,8 +141,14 @@ COMMANDS: dict[str, list[str] | str] = {
     "propose": [
         f"cluster 3; !{WRITE}; await leader within 2s",
         f'{LED}; isolate n2; timeout n2; !propose n2 "add 1" as w; expect not w committed',
+        f"cluster 3; !{WRITE} as w; never w ok within 1s",
+        f"cluster 3; !{WRITE} as w; elect n1; expect not w ok",
+        f'{LED}; isolate n2; timeout n2; !propose n2 "add 1" as w; expect not w ok',
     ],
-    "request": ['cluster 3; !request alice "add 1"; elect n1; converge'],
+    "request": [
+        'cluster 3; !request alice "add 1"; elect n1; converge',
+        f'{NO_LEADER}; !request alice "add 1" as w; never w ok within 1s',
+    ],
     "retry": ['cluster 3; elect n1; !retry w'],
     "read": [f'{LED}; !read n1 "get" lease; settle'],
     "load": [f"{LED}; !{LOAD}; converge", f"{NO_LEADER}; !{LOAD}; advance 1s"],

@@ -7,6 +7,7 @@
 
 enum {
     OPEN_WATCHES_MAX = 256, /* more would only slow down a long loop in which no round acts */
+    OPEN_ROUNDS_MAX = 32,   /* of requests; older ones are reviewed only when the run ends */
     LISTED_MAX = 64,
 };
 
@@ -18,6 +19,7 @@ typedef struct lang_watched_line {
     const lang_line *written;
     const struct lang_watched_line *whole; /* of a part; else NULL */
     bool has_acted, has_rounds_left;
+    bool is_postponed;   /* see OPEN_ROUNDS_MAX */
     lang_watch *watches; /* the newest first */
     uint32_t open_n;
     lang_miss wrong; /* see lang_note_wrong_line(); zero if it is not */
@@ -183,14 +185,20 @@ void lang_review_effects(lang_run *r)
     const bool is_in_series = step->args->role == SCENARIO_ROLE_REQUEST && !step->args->us &&
                               step + 1 < r->s->steps + r->s->steps_n &&
                               step[1].what == step->what;
-    for (lang_watched_line **line = &r->effects->open; *line;) {
-        if (is_in_series && (*line)->watches->step != step)
+    uint32_t rounds = 0;
+    for (lang_watched_line **place = &r->effects->open; *place;) {
+        lang_watched_line *line = *place;
+        if (is_in_series && line->watches->step != step)
             return;
-        review_line(r, *line);
-        if ((*line)->open_n)
-            line = &(*line)->next_open;
+        review_line(r, line);
+        if (line->open_n && line->watches->effect->is_due_in_each_round) {
+            rounds++;
+            line->is_postponed = rounds > OPEN_ROUNDS_MAX;
+        }
+        if (line->open_n && !line->is_postponed)
+            place = &line->next_open;
         else
-            *line = (*line)->next_open;
+            *place = line->next_open;
     }
 }
 
@@ -268,6 +276,14 @@ static bool has_listed_round(const lang_run *r, const lang_watched_line *line)
     return false;
 }
 
+/* `tolerant` would also hide a second idle line, so it is offered only for the sole one. */
+static void offer_tolerant(lang_run *r, const lang_watch *sole, scenario_idle_line *idle)
+{
+    lang_miss miss = sole->effect->explain(r, sole);
+    miss.hint = lang_hint_with_tolerant(r, miss.hint);
+    *idle = describe_line(r, sole->line, sole->effect->idleness, miss);
+}
+
 void lang_list_idle_lines(lang_run *r, bool is_whole)
 {
     scenario_outcome *out = r->out;
@@ -276,8 +292,11 @@ void lang_list_idle_lines(lang_run *r, bool is_whole)
     note_rounds_left(r);
     const lang_effects *e = r->effects;
     scenario_idle_line *idle = NULL;
+    const lang_watch *latest = NULL;
     for (size_t i = 0; i < e->lines_n && out->idle_n < LISTED_MAX; i++) {
-        const lang_watched_line *line = e->lines[i];
+        lang_watched_line *line = e->lines[i];
+        if (line->is_postponed && is_whole)
+            review_line(r, line);
         const lang_watch *w = line->wrong.text ? NULL : find_miss(r, line, is_whole);
         if ((!line->wrong.text && !w) || has_listed_round(r, line))
             continue;
@@ -286,5 +305,8 @@ void lang_list_idle_lines(lang_run *r, bool is_whole)
         idle[out->idle_n++] =
             w ? describe_line(r, line, w->effect->idleness, w->effect->explain(r, w))
               : describe_line(r, line, line->idleness, line->wrong);
+        latest = w;
     }
+    if (out->idle_n == 1 && latest && latest->effect->may_be_harmless)
+        offer_tolerant(r, latest, idle);
 }

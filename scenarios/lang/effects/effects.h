@@ -22,11 +22,9 @@ typedef enum lang_progress {
 } lang_progress;
 
 typedef struct lang_miss {
-    const char *text, *hint;
+    const char *text;
+    const char *hint; /* NULL if no repair is certain; see hints.c */
 } lang_miss;
-
-#define LANG_NEEDS_TIME                                                                        \
-    "'settle' and 'converge' skip all delays; in their place, write 'await' or: advance 1s"
 
 typedef struct lang_watch lang_watch;
 
@@ -39,6 +37,7 @@ typedef struct lang_effect {
      */
     bool (*is_asked_for)(lang_run *r, const lang_watch *w);
     bool is_due_in_each_round; /* else one round of a loop is enough */
+    bool may_be_harmless;      /* a test can set out to show that this fault changes nothing */
 } lang_effect;
 
 struct lang_watch {
@@ -49,6 +48,10 @@ struct lang_watch {
     sim_set from, to;
     uint64_t mark;
     sim_request request;
+    /* What the run has shown, for the hint. */
+    const lang_step *witness; /* that has kept the line from acting, or NULL */
+    sim_id leader;            /* see lang_serving_leader() */
+    bool can_be_repaired;     /* no other fault stands in the way */
     /* Set by lang_watch_effect(). */
     const lang_step *step;
     struct lang_watched_line *line;
@@ -84,6 +87,17 @@ bool lang_is_line_watched(const lang_run *r, uint32_t trace_line);
 
 /* Fails the outcome at its first idle line, unless its lines may be idle. */
 void lang_judge_idle_lines(lang_run *r, const scenario_overrides *o);
+
+/* ---- hints.c ----------------------------------------------------------------------------- */
+
+bool lang_has_no_fault(const lang_run *r); /* that is in force now, apart from the clocks' */
+bool lang_has_no_fault_but_cuts(const lang_run *r);
+/* The leader, if a write that is proposed there now is sure to reach the node; else 0. */
+sim_id lang_serving_leader(const lang_run *r, sim_id node);
+/* Makes the step at hand the witness, if it is the first `settle` or `converge`. */
+void lang_note_skipped_delays(const lang_run *r, lang_watch *w);
+const char *lang_hint_for_skipped_delays(lang_run *r, const lang_watch *w); /* or NULL */
+const char *lang_hint_with_tolerant(lang_run *r, const char *hint); /* hint: may be NULL */
 
 /* ---- requests.c -------------------------------------------------------------------------- */
 

@@ -4,6 +4,8 @@
 #include "sim/effects.h"
 #include "sim/reactions.h"
 
+#include <inttypes.h>
+
 typedef bool link_test(const sim *t, sim_id from, sim_id to);
 
 static lang_watch watch_of_links(const lang_run *r, const lang_args *a,
@@ -62,14 +64,13 @@ static lang_miss explain_hold(lang_run *r, const lang_watch *w)
 {
     (void)r, (void)w;
     return (lang_miss){
-        "this 'hold' held no message",
-        "check its direction and its type, and put it before the line that sends "
-        "the message; or remove it"};
+        .text = "this 'hold' held no message: none of its direction and type was in flight"};
 }
 
 void lang_watch_held_messages(lang_run *r, const lang_args *a)
 {
-    static const lang_effect held = {.review = review_hold, .explain = explain_hold};
+    static const lang_effect held = {
+        .review = review_hold, .explain = explain_hold, .may_be_harmless = true};
     lang_watch_effect(r, watch_of_links(r, a, &held));
 }
 
@@ -83,25 +84,25 @@ static lang_progress review_reaction(lang_run *r, lang_watch *w)
 
 static lang_miss explain_reaction(lang_run *r, const lang_watch *w)
 {
-    const char *text =
-        lang_format(&r->out->arena, "this '%s' caught no message", w->step->what->name);
-    return (lang_miss){text, w->mark > 1
-                                 ? "check its direction and its type, and that such a message "
-                                   "arrives which no earlier rule catches; or remove it"
-                                 : "check its direction and its type, and that such a message "
-                                   "arrives after it; or remove it"};
+    return (lang_miss){
+        .text = lang_format(
+            &r->out->arena,
+            "this '%s' caught no message: none of its direction and type arrived%s",
+            w->step->what->name, w->mark > 1 ? ", or an earlier rule caught it" : "")};
 }
 
 void lang_watch_reaction(lang_run *r, const lang_args *a)
 {
-    static const lang_effect caught = {.review = review_reaction, .explain = explain_reaction};
+    static const lang_effect caught = {
+        .review = review_reaction, .explain = explain_reaction, .may_be_harmless = true};
     (void)a;
     lang_watch_effect(r, (lang_watch){.effect = &caught, .mark = sim_reactions_n(r->t) + 1});
 }
 
 /* ---- inject and drop --------------------------------------------------------------------- */
 
-/* mark: the message.  node: its receiver, unless that was down before this step. */
+/* mark: the message.  node: its receiver, unless that was down before this step.  from and to:
+ * its link, if that was cut at its line. */
 static lang_progress review_injection(lang_run *r, lang_watch *w)
 {
     sim_queued_message f;
@@ -113,17 +114,31 @@ static lang_progress review_injection(lang_run *r, lang_watch *w)
     }
     const bool delivers = r->step->args->role != SCENARIO_ROLE_FAULT ||
                           sim_verb_named(r->step->what->name) == SIM_VERB_BUSY;
+    w->witness = r->step;
     return w->node && delivers ? LANG_ACTED : LANG_OVER;
 }
 
 static lang_miss explain_injection(lang_run *r, const lang_watch *w)
 {
-    (void)r;
-    if (w->progress == LANG_OVER)
-        return (lang_miss){"this forged message was lost on its way",
-                           "it needs a running receiver and an open link, so put 'heal' or "
-                           "'restart' before it"};
-    return (lang_miss){"this forged message was never delivered", "after it, write: settle"};
+    sim_arena *arena = &r->out->arena;
+    if (w->from) {
+        const char *link = lang_format(arena, "%s -> %s", lang_name(r, sim_next(w->from, 0)),
+                                       lang_name(r, sim_next(w->to, 0)));
+        return (lang_miss){
+            lang_format(arena, "this forged message was lost, because %s is cut", link),
+            w->can_be_repaired ? lang_format(arena, "before it, write: heal %s", link) : NULL};
+    }
+    if (w->progress != LANG_OVER)
+        return (lang_miss){"this forged message was never delivered",
+                           w->can_be_repaired ? "after it, write: settle" : NULL};
+    if (w->witness == w->step)
+        return (lang_miss){.text = "this forged message was lost on its way"};
+    if (!w->node)
+        return (lang_miss){.text =
+                               "this forged message was lost, because its receiver was down"};
+    return (lang_miss){
+        .text = lang_format(arena, "this forged message was lost by the '%s' in line %" PRIu32,
+                            w->witness->what->name, w->witness->trace_line)};
 }
 
 void lang_watch_injection(lang_run *r, const lang_args *a)
@@ -131,7 +146,15 @@ void lang_watch_injection(lang_run *r, const lang_args *a)
     static const lang_effect arrival = {.review = review_injection,
                                         .explain = explain_injection};
     (void)a;
-    lang_watch_effect(r, (lang_watch){.effect = &arrival, .mark = sim_messages_sent(r->t) + 1});
+    const sim_filter *f = &r->filter;
+    lang_watch w = {.effect = &arrival,
+                    .mark = sim_messages_sent(r->t) + 1,
+                    .can_be_repaired = lang_has_no_fault_but_cuts(r)};
+    if (f->from != f->to && is_cut(r->t, f->from, f->to)) {
+        w.from = sim_one(f->from);
+        w.to = sim_one(f->to);
+    }
+    lang_watch_effect(r, w);
 }
 
 static lang_progress review_lost_answer(lang_run *r, lang_watch *w)
@@ -142,16 +165,17 @@ static lang_progress review_lost_answer(lang_run *r, lang_watch *w)
 
 static lang_miss explain_lost_answer(lang_run *r, const lang_watch *w)
 {
-    (void)r, (void)w;
     return (lang_miss){
-        "this 'drop' lost no answer",
-        "name the node that will answer the client with a success, or add 'tolerant'"};
+        .text = lang_format(&r->out->arena,
+                            "this 'drop' lost no answer: %s then answered no request "
+                            "of %s with a success",
+                            lang_name(r, w->node), w->step->args->client)};
 }
 
 void lang_watch_lost_answer(lang_run *r, const lang_args *a)
 {
-    static const lang_effect loss = {.review = review_lost_answer,
-                                     .explain = explain_lost_answer};
+    static const lang_effect loss = {
+        .review = review_lost_answer, .explain = explain_lost_answer, .may_be_harmless = true};
     if (a->client)
         lang_watch_effect(r, (lang_watch){.effect = &loss, .node = r->node});
 }
@@ -166,9 +190,10 @@ static lang_miss explain_heal(lang_run *r, const lang_watch *w)
     sim_arena *arena = &r->out->arena;
     const lang_miss miss = {
         lang_format(arena, "this 'heal' changed nothing: no link of %s was cut", nodes.at),
-        w->mark ? lang_format(arena, "to end a loss or a latency, write: link %s <-> all ok",
+        w->mark ? lang_format(arena,
+                              "to end a loss or a latency, write instead: link %s <-> all ok",
                               nodes.at)
-                : "remove it; a plain 'heal' needs no cut, and 'release' ends a hold"};
+                : "remove it"};
     sim_text_free(&nodes);
     return miss;
 }
@@ -186,19 +211,20 @@ static lang_progress review_latency(lang_run *r, lang_watch *w)
 {
     if (!has_link(r, w, w->step->args->both, sim_link_is_slow))
         return LANG_OVER;
+    lang_note_skipped_delays(r, w);
     return lang_time_has_flowed(r) ? LANG_ACTED : LANG_NOT_YET;
 }
 
 static lang_miss explain_latency(lang_run *r, const lang_watch *w)
 {
-    (void)r, (void)w;
     return (lang_miss){"this latency delayed nothing, because no time passed while it was set",
-                       LANG_NEEDS_TIME};
+                       lang_hint_for_skipped_delays(r, w)};
 }
 
 void lang_watch_latency(lang_run *r, const lang_args *a)
 {
-    static const lang_effect delay = {.review = review_latency, .explain = explain_latency};
+    static const lang_effect delay = {
+        .review = review_latency, .explain = explain_latency, .may_be_harmless = true};
     lang_watch_effect(r, watch_of_links(r, a, &delay));
 }
 
@@ -207,10 +233,10 @@ static lang_miss explain_link_repair(lang_run *r, const lang_watch *w)
 {
     const char *links =
         lang_join(&r->out->arena, w->step->args->words + 1, w->step->line->n - 2);
-    return (lang_miss){"this line changed nothing: none of its links was lossy or slow",
-                       w->mark
-                           ? lang_format(&r->out->arena, "to end a cut, write: heal %s", links)
-                           : "remove it"};
+    return (lang_miss){
+        "this line changed nothing: none of its links was lossy or slow",
+        w->mark ? lang_format(&r->out->arena, "to end a cut, write instead: heal %s", links)
+                : "remove it"};
 }
 
 void lang_watch_link_repair(lang_run *r, const lang_args *a)

@@ -23,8 +23,23 @@ static lang_watch watch_of_node(const lang_run *r, const lang_effect *effect, si
 
 /* ---- disks ------------------------------------------------------------------------------- */
 
-static const char needs_write[] = "put it before a line that makes the node write, such as "
-                                  "'propose' and 'settle'; or remove it";
+static lang_watch watch_of_writes(const lang_run *r, const lang_effect *effect, sim_id node,
+                                  uint64_t mark)
+{
+    lang_watch w = watch_of_node(r, effect, node, mark);
+    w.leader = lang_serving_leader(r, node);
+    return w;
+}
+
+/* then: the command that brings the write to the node. */
+static const char *hint_for_write(lang_run *r, const lang_watch *w, const char *then)
+{
+    if (!w->leader)
+        return NULL;
+    return lang_format(&r->out->arena,
+                       "to make %s write, put a 'propose' at %s and '%s' after it",
+                       lang_name(r, w->node), lang_name(r, w->leader), then);
+}
 
 /* mark: the writes that were done before. */
 static bool has_written(const lang_run *r, const lang_watch *w)
@@ -46,14 +61,15 @@ static lang_miss explain_held_disk(lang_run *r, const lang_watch *w)
     return (lang_miss){lang_format(&r->out->arena,
                                    "this 'hold' held no write: %s wrote nothing",
                                    subject(r, w)),
-                       needs_write};
+                       hint_for_write(r, w, "settle")};
 }
 
 void lang_watch_held_disk(lang_run *r)
 {
-    static const lang_effect held = {.review = review_held_disk, .explain = explain_held_disk};
+    static const lang_effect held = {
+        .review = review_held_disk, .explain = explain_held_disk, .may_be_harmless = true};
     for (sim_id id = 0; (id = sim_next(r->nodes, id));)
-        lang_watch_effect(r, watch_of_node(r, &held, id, sim_tally_of(r->t, id).writes_done));
+        lang_watch_effect(r, watch_of_writes(r, &held, id, sim_tally_of(r->t, id).writes_done));
 }
 
 static lang_progress review_slow_disk(lang_run *r, lang_watch *w)
@@ -62,6 +78,8 @@ static lang_progress review_slow_disk(lang_run *r, lang_watch *w)
         return LANG_OVER;
     if (lang_time_has_flowed(r) && has_written(r, w))
         return LANG_ACTED;
+    if (tally(r, w).writes_done > w->mark)
+        lang_note_skipped_delays(r, w);
     w->mark = tally(r, w).writes_done;
     return LANG_NOT_YET;
 }
@@ -72,7 +90,7 @@ static lang_miss explain_slow_disk(lang_run *r, const lang_watch *w)
         lang_format(&r->out->arena,
                     "this slow disk delayed no write: %s wrote nothing while time passed",
                     subject(r, w)),
-        LANG_NEEDS_TIME};
+        w->witness ? lang_hint_for_skipped_delays(r, w) : hint_for_write(r, w, "advance")};
 }
 
 static lang_progress review_failing_disk(lang_run *r, lang_watch *w)
@@ -84,27 +102,28 @@ static lang_progress review_failing_disk(lang_run *r, lang_watch *w)
 
 static lang_miss explain_failing_disk(lang_run *r, const lang_watch *w)
 {
-    (void)r;
     return (lang_miss){w->progress == LANG_OVER
                            ? "no write met this fault before a later 'disk' line ended it"
                            : "no write met this fault",
-                       needs_write};
+                       hint_for_write(r, w, "settle")};
 }
 
 static lang_miss explain_disk_repair(lang_run *r, const lang_watch *w)
 {
     return (lang_miss){"this line changed nothing: no 'disk' line had set a fault",
                        w->mark ? lang_format(&r->out->arena,
-                                             "to end a hold, write: release disk %s",
+                                             "to end a hold, write instead: release disk %s",
                                              lang_name(r, w->node))
                                : "remove it"};
 }
 
 void lang_watch_disk_mode(lang_run *r, const lang_args *a)
 {
-    static const lang_effect slow = {.review = review_slow_disk, .explain = explain_slow_disk};
+    static const lang_effect slow = {
+        .review = review_slow_disk, .explain = explain_slow_disk, .may_be_harmless = true};
     static const lang_effect failing = {.review = review_failing_disk,
-                                        .explain = explain_failing_disk};
+                                        .explain = explain_failing_disk,
+                                        .may_be_harmless = true};
     static const lang_effect repaired = {.explain = explain_disk_repair};
     for (sim_id id = 0; (id = sim_next(r->nodes, id));) {
         const sim_tally before = sim_tally_of(r->t, id);
@@ -112,9 +131,9 @@ void lang_watch_disk_mode(lang_run *r, const lang_args *a)
             lang_watch_repair(r, watch_of_node(r, &repaired, id, sim_disk_is_held(r->t, id)),
                               sim_has(r->faulty_disks, id));
         else if (a->mode == SIM_DISK_SLOW)
-            lang_watch_effect(r, watch_of_node(r, &slow, id, before.writes_done));
+            lang_watch_effect(r, watch_of_writes(r, &slow, id, before.writes_done));
         else
-            lang_watch_effect(r, watch_of_node(r, &failing, id, before.disk_failures));
+            lang_watch_effect(r, watch_of_writes(r, &failing, id, before.disk_failures));
     }
     if (a->mode == SIM_DISK_OK)
         r->faulty_disks &= ~r->nodes;
@@ -136,17 +155,17 @@ static lang_progress review_errors(lang_run *r, lang_watch *w)
 
 static lang_miss explain_errors(lang_run *r, const lang_watch *w)
 {
-    (void)r, (void)w;
-    return (lang_miss){
-        "this storage error never arrived",
-        "put this line before the write or read that is to fail, or add 'tolerant'"};
+    const bool is_of_read = w->step->args->amount;
+    return (lang_miss){"this storage error never arrived",
+                       is_of_read ? NULL : hint_for_write(r, w, "settle")};
 }
 
 void lang_watch_disk_errors(lang_run *r)
 {
-    static const lang_effect arrival = {.review = review_errors, .explain = explain_errors};
+    static const lang_effect arrival = {
+        .review = review_errors, .explain = explain_errors, .may_be_harmless = true};
     for (sim_id id = 0; (id = sim_next(r->nodes, id));)
-        lang_watch_effect(r, watch_of_node(r, &arrival, id, 0));
+        lang_watch_effect(r, watch_of_writes(r, &arrival, id, 0));
     r->faulty_disks |= r->nodes;
 }
 
@@ -157,43 +176,62 @@ static lang_progress review_damage(lang_run *r, lang_watch *w)
 
 static lang_miss explain_damage(lang_run *r, const lang_watch *w)
 {
-    const char *node = lang_name(r, w->node);
-    return (lang_miss){
-        lang_format(&r->out->arena, "%s never found this damage", node),
-        lang_format(&r->out->arena,
-                    "a node reads its disk only when it starts, and may overwrite "
-                    "the damage before; directly after it, write: restart %s",
-                    node)};
+    return (lang_miss){.text =
+                           lang_format(&r->out->arena,
+                                       "%s never found this damage: a node reads its disk only "
+                                       "when it starts, and may overwrite the damage before",
+                                       lang_name(r, w->node))};
 }
 
 void lang_watch_damage(lang_run *r, const lang_args *a)
 {
-    static const lang_effect found = {.review = review_damage, .explain = explain_damage};
+    static const lang_effect found = {
+        .review = review_damage, .explain = explain_damage, .may_be_harmless = true};
     (void)a;
     if (r->node) /* else it damages a message */
         lang_watch_effect(
             r, watch_of_node(r, &found, r->node, sim_tally_of(r->t, r->node).damage_found));
 }
 
+/* mark: its disk is held. */
 static lang_miss explain_sync(lang_run *r, const lang_watch *w)
 {
-    sim_arena *arena = &r->out->arena;
-    return (lang_miss){
-        lang_format(arena, "this 'sync' changed nothing: %s had no pending write",
-                    subject(r, w)),
-        w->mark ? "to let the entries arrive first, write 'settle' before it"
-                : lang_format(arena, "before the line that writes, put: hold disk %s",
-                              lang_name(r, w->node))};
+    const char *hint = "remove it";
+    if (w->can_be_repaired)
+        hint = "to let the entries arrive first, write 'settle' before it";
+    else if (!w->mark)
+        hint = "remove it; only a held or a slow disk keeps a write pending";
+    return (lang_miss){lang_format(&r->out->arena,
+                                   "this 'sync' changed nothing: %s had no pending write",
+                                   subject(r, w)),
+                       hint};
+}
+
+/* Whether its leader has entries that it lacks, and a message to it that can be delivered. */
+static bool awaits_entries(const lang_run *r, sim_id node)
+{
+    const sim_id leader = lang_leader(r);
+    if (!leader || lang_view(r, leader)->last.index <= lang_view(r, node)->last.index ||
+        sim_lifecycle_of(r->t, node) != SIM_UP)
+        return false;
+    sim_queued_message f;
+    for (uint64_t cursor = 0; sim_queue_next(r->t, &cursor, &f);)
+        if (f.message->from == leader && f.message->to == node)
+            return !f.held && !f.delayed && !f.corrupt;
+    return false;
 }
 
 void lang_watch_sync(lang_run *r, const lang_args *a)
 {
     static const lang_effect synced = {.explain = explain_sync};
     (void)a;
-    for (sim_id id = 0; (id = sim_next(r->nodes, id));)
-        lang_watch_repair(r, watch_of_node(r, &synced, id, sim_disk_is_held(r->t, id)),
-                          sim_disk_is_busy(r->t, id) ||
-                              sim_tally_of(r->t, id).has_unreported_writes);
+    for (sim_id id = 0; (id = sim_next(r->nodes, id));) {
+        const bool is_needed =
+            sim_disk_is_busy(r->t, id) || sim_tally_of(r->t, id).has_unreported_writes;
+        lang_watch w = watch_of_node(r, &synced, id, sim_disk_is_held(r->t, id));
+        w.can_be_repaired = !is_needed && w.mark && awaits_entries(r, id);
+        lang_watch_repair(r, w, is_needed);
+    }
 }
 
 /* ---- stopping and starting --------------------------------------------------------------- */
@@ -224,11 +262,9 @@ static lang_miss explain_start(lang_run *r, const lang_watch *w)
     const char *node = lang_name(r, w->node);
     return (lang_miss){
         lang_format(&r->out->arena, "%s refused to start, because its disk is damaged", node),
-        lang_format(
-            &r->out->arena,
-            "write 'restart %s wiped'; if the refusal is meant, write directly after it: "
-            "expect %s crashed",
-            node, node)};
+        lang_format(&r->out->arena,
+                    "if the refusal is meant, write directly after it: expect %s crashed",
+                    node)};
 }
 
 /* In the lines that follow directly, and only look. */
@@ -251,9 +287,10 @@ static bool is_crash_expected(lang_run *r, const lang_watch *w)
 
 static lang_miss explain_restart_of_all(lang_run *r, const lang_watch *w)
 {
-    (void)r, (void)w;
+    (void)r;
     return (lang_miss){"no node is down, so 'restart all' started none",
-                       "before it, write 'shutdown all' or 'crash all'"};
+                       w->can_be_repaired ? "before it, write 'shutdown all' or 'crash all'"
+                                          : "before it, write 'crash all'"};
 }
 
 void lang_watch_restart(lang_run *r, const lang_args *a)
@@ -266,7 +303,8 @@ void lang_watch_restart(lang_run *r, const lang_args *a)
                                         .explain = explain_restart_of_all};
     const sim_set nodes = a->fields_n ? r->nodes : lang_meant_nodes(r, a);
     if (!nodes)
-        lang_watch_effect(r, (lang_watch){.effect = &nothing});
+        lang_watch_effect(r, (lang_watch){.effect = &nothing,
+                                          .can_be_repaired = lang_has_no_fault_but_cuts(r)});
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
         lang_watch w = watch_of_node(r, &started, id, sim_tally_of(r->t, id).damage_found);
         w.is_alone_for = a->nodes.words || sim_count(nodes) == 1 ? 0 : id;
@@ -300,17 +338,15 @@ static lang_progress review_election(lang_run *r, lang_watch *w)
 
 static lang_miss explain_election(lang_run *r, const lang_watch *w)
 {
-    const char *node = lang_name(r, w->node);
-    return (lang_miss){
-        lang_format(&r->out->arena, "%s started no election%s", node,
-                    w->from ? "" : ", because it is no voter"),
-        lang_format(&r->out->arena,
-                    "if that is meant, write instead: never %s candidate within 1s", node)};
+    return (lang_miss){.text = lang_format(&r->out->arena, "%s started no election%s",
+                                           lang_name(r, w->node),
+                                           w->from ? "" : ", because it is no voter")};
 }
 
 void lang_watch_election(lang_run *r, const lang_args *a)
 {
-    static const lang_effect stood = {.review = review_election, .explain = explain_election};
+    static const lang_effect stood = {
+        .review = review_election, .explain = explain_election, .may_be_harmless = true};
     (void)a;
     const sim_view *v = sim_view_of(r->t, r->node);
     lang_watch_effect(r, (lang_watch){.effect = &stood,
@@ -331,6 +367,7 @@ static lang_progress review_victory(lang_run *r, lang_watch *w)
         if (other->role == SIM_LEADER && other->term > own->term)
             w->to = sim_one(id);
     }
+    w->can_be_repaired = w->to && lang_has_no_fault_but_cuts(r);
     return w->to ? LANG_OVER : LANG_ACTED;
 }
 
@@ -341,7 +378,9 @@ static lang_miss explain_victory(lang_run *r, const lang_watch *w)
                                    "%s won no election: it still leads its old term, and %s "
                                    "leads a later one",
                                    node, lang_name(r, sim_next(w->to, 0))),
-                       "to let it catch up, write 'heal' and 'converge' before it"};
+                       w->can_be_repaired
+                           ? "to let it catch up, write 'heal' and 'converge' before it"
+                           : NULL};
 }
 
 void lang_watch_victory(lang_run *r, const lang_args *a)
@@ -355,29 +394,40 @@ void lang_watch_victory(lang_run *r, const lang_args *a)
     }
 }
 
-/* A timer that a line fires moves the clocks too.  Those of `converge` are not what is meant.
- */
+/* mark: time has run.  to: not 0 if the node was down after the previous step.
+ *
+ * A timer that a line fires moves the clocks too.  Those of `converge` are not what is meant. A
+ * clock also drifts while its node is down, but that matters only if the node starts again. */
 static lang_progress review_drift(lang_run *r, lang_watch *w)
 {
     if (tally(r, w).drift_ppm != w->step->args->amount)
         return LANG_OVER;
-    const bool has_run =
-        sim_now(r->t) > r->step_began && r->step->args->step != SCENARIO_STEP_CONVERGE;
-    return has_run ? LANG_ACTED : LANG_NOT_YET;
+    const bool was_down = w->to;
+    const bool is_down = sim_lifecycle_of(r->t, w->node) == SIM_CRASHED;
+    w->to = is_down ? sim_one(w->node) : 0;
+    if (sim_now(r->t) > r->step_began && r->step->args->step != SCENARIO_STEP_CONVERGE)
+        w->mark = true;
+    if (!is_down)
+        lang_note_skipped_delays(r, w);
+    return w->mark && !(was_down && is_down) ? LANG_ACTED : LANG_NOT_YET;
 }
 
 static lang_miss explain_drift(lang_run *r, const lang_watch *w)
 {
-    (void)r;
     if (!w->step->args->amount)
         return (lang_miss){"this line changed nothing: no clock was drifting", "remove it"};
+    if (w->mark)
+        return (lang_miss){.text = lang_format(&r->out->arena,
+                                               "this drift changed nothing: %s stayed down",
+                                               lang_name(r, w->node))};
     return (lang_miss){"no clock drifted, because no time passed while this was set",
-                       LANG_NEEDS_TIME};
+                       lang_hint_for_skipped_delays(r, w)};
 }
 
 void lang_watch_drift(lang_run *r, const lang_args *a)
 {
-    static const lang_effect drifted = {.review = review_drift, .explain = explain_drift};
+    static const lang_effect drifted = {
+        .review = review_drift, .explain = explain_drift, .may_be_harmless = true};
     static const lang_effect steadied = {.explain = explain_drift};
     for (sim_id id = 0; (id = sim_next(r->nodes, id));) {
         if (a->amount)
@@ -413,14 +463,21 @@ static lang_miss explain_app(lang_run *r, const lang_watch *w)
 {
     return (lang_miss){
         lang_format(&r->out->arena, "no application failed: %s had no command to apply%s",
-                    subject(r, w), w->progress == LANG_OVER ? " before this fault ended" : ""),
-        "after it, write 'propose' and 'converge'; a restart ends the fault, as 'mend' does"};
+                    subject(r, w),
+                    w->progress == LANG_OVER ? " before a 'mend' or a restart ended this fault"
+                                             : ""),
+        w->leader
+            ? lang_format(&r->out->arena,
+                          "to give %s a command, put a 'propose' at %s and 'advance' after it",
+                          lang_name(r, w->node), lang_name(r, w->leader))
+            : NULL};
 }
 
 void lang_watch_app(lang_run *r, const lang_args *a)
 {
-    static const lang_effect stuck = {.review = review_app, .explain = explain_app};
+    static const lang_effect stuck = {
+        .review = review_app, .explain = explain_app, .may_be_harmless = true};
     (void)a;
     for (sim_id id = 0; (id = sim_next(r->nodes, id));)
-        lang_watch_effect(r, watch_of_node(r, &stuck, id, 0));
+        lang_watch_effect(r, watch_of_writes(r, &stuck, id, 0));
 }

@@ -100,15 +100,12 @@ static void review_terms(lang_run *r)
         sim_arena *arena = sim_memory(r->t);
         lang_note_wrong_line(
             r, r->s->term_lines[p->node - 1], SCENARIO_IDLE_WRONG,
-            (lang_miss){lang_format(arena,
-                                    "%s starts in term %" PRIu64
-                                    ", because a majority must have "
-                                    "elected the leader of the newest preset entry",
-                                    node, term),
-                        lang_format(arena,
-                                    "give that entry to a majority, or write: preset term %s "
-                                    "%" PRIu64,
-                                    node, term)});
+            (lang_miss){
+                lang_format(arena,
+                            "%s starts in term %" PRIu64 ", because a majority must have "
+                            "elected the leader of the newest preset entry",
+                            node, term),
+                lang_format(arena, "write instead: preset term %s %" PRIu64, node, term)});
     }
 }
 

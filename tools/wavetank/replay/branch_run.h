@@ -13,8 +13,7 @@ typedef struct branch_run {
 
 /* The settings that a run had besides its scenario. They point into the header. */
 scenario_overrides branch_run_overrides(const trace *stored);
-/* For scenario_overrides: the line at which it has ended, if that may have been idle; else 0.
- */
+/* For scenario_overrides: its last line, if that may have failed as idle; else 0. */
 uint32_t branch_run_failed_line(const trace *stored);
 /* Whether another version of Wavetank wrote the trace. */
 bool branch_run_is_of_other_version(const trace *stored);
