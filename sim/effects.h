@@ -35,6 +35,11 @@ bool sim_answer_will_be_lost(const sim *t, sim_id node, const char *client);
 bool sim_load_is_on(const sim *t, uint64_t command);
 bool sim_load_was_accepted(const sim *t, uint64_t command);
 
+bool sim_time_flows(const sim *t);
+/* The longest that a write takes until the node learns of it.  0 for an ordinary disk, which is
+ * not slow, and has no latency above the default. */
+sim_us sim_write_delay(const sim *t, sim_id node);
+
 /* While time stands still, a write is durable at once.  Between these two calls, it stays pending
  * on a slow disk and on one whose ordinary latency is above the default, so that it takes its time
  * when time flows. */

@@ -24,6 +24,7 @@ typedef struct lang_request_times {
     uint64_t request; /* its number */
     sim_us began, ended;
     bool has_succeeded;
+    const lang_step *hurried_by; /* the first that has skipped a delay meanwhile, or NULL */
 } lang_request_times;
 
 /* A `preempt` with a place that was carried out. */
@@ -68,6 +69,7 @@ struct lang_run {
     size_t counters, counters_end; /* those of the section at hand */
     lang_commit *commits;          /* parallel to the scenario's `followed` */
     lang_request_times *times;     /* by name; NULL unless the scenario asks for a latency */
+    sim_us *writes_due;            /* with `times`, by node: when its newest write would end */
     uint64_t leaders_last;         /* its last index when the step began; UINT64_MAX: none led */
     bool has_accepted_loss;
     uint64_t observed_seq; /* of a scenario_query: its latest event */

@@ -185,7 +185,7 @@ uint64_t scenario_stepper_fingerprint(const scenario_stepper *r)
             sim_fold(&hash, r->counts_by_node[i], lang_counts_by_node_n(r, i));
     sim_fold(&hash, r->lets, r->s->lets_n);
     for (size_t i = 0; r->times && i < r->s->names_n; i++)
-        SIM_FOLD(&hash, r->times[i].began, r->times[i].ended);
+        SIM_FOLD(&hash, r->times[i].began, r->times[i].ended, r->times[i].hurried_by != NULL);
     SIM_FOLD(&hash, r->heartbeats, r->heartbeat_senders);
     for (size_t i = 0; i < r->s->followed_n; i++)
         SIM_FOLD(&hash, r->commits[i].request, r->commits[i].entry.index,

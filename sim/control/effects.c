@@ -78,13 +78,33 @@ static bool is_slower(sim_range range, sim_range usual)
     return range.low > usual.low || range.high > usual.high;
 }
 
+static bool has_own_latency(const sim_options *o, const sim_options *usual)
+{
+    return is_slower(o->disk_latency, usual->disk_latency) ||
+           is_slower(o->persisted_latency, usual->persisted_latency);
+}
+
+bool sim_time_flows(const sim *t)
+{
+    return t->timed;
+}
+
+sim_us sim_write_delay(const sim *t, sim_id node)
+{
+    const sim_node *n = sim_node_at(t, node);
+    sim_options usual;
+    sim_options_default(&usual);
+    if (!has_own_latency(n->options, &usual))
+        return n->disk.slow;
+    return n->disk.slow + n->options->disk_latency.high + n->options->persisted_latency.high;
+}
+
 void sim_writes_defer(sim *t)
 {
     sim_options usual;
     sim_options_default(&usual);
     for (sim_node *n = t->node + 1; n <= t->node + t->nodes; n++) {
-        n->disk.defers = n->disk.slow || is_slower(n->options->disk_latency, usual.disk_latency) ||
-                         is_slower(n->options->persisted_latency, usual.persisted_latency);
+        n->disk.defers = n->disk.slow || has_own_latency(n->options, &usual);
         n->disk.last_before_deferring = sim_disk_last_number(&n->disk);
     }
 }

@@ -36,6 +36,8 @@ static bool wait_for_condition(lang_run *r, const lang_args *a)
 
 static bool run_await(lang_run *r, const lang_args *a)
 {
+    if (!lang_check_latencies(r, a->condition))
+        return false;
     r->awaited = a->condition;
     const sim_us began = sim_now(r->t);
     const bool came = wait_for_condition(r, a);
@@ -45,6 +47,8 @@ static bool run_await(lang_run *r, const lang_args *a)
 
 static bool run_never(lang_run *r, const lang_args *a)
 {
+    if (!lang_check_latencies(r, a->condition))
+        return false;
     r->awaited = a->condition;
     const bool came = wait_for_condition(r, a);
     r->awaited = NULL; /* that it does not hold is no failure */

@@ -53,7 +53,10 @@ bool lang_has_requests(const scenario_source *source);
 bool lang_no_request(lang_parser *p, const lang_token *t); /* reports the name; false */
 /* Records which followed requests are in the node's log up to a committed index. */
 void lang_record_commits(lang_run *r, sim_id node, uint64_t commit);
-void lang_record_time(lang_run *r, const sim_event *e); /* of a REQUEST or a RESPONSE */
+void lang_record_time(lang_run *r, const sim_event *e);
+/* False, with the run's error, if it names a latency of which a line has skipped a part.  Neither
+ * a bound on that nor its denial says anything.  c may be NULL. */
+bool lang_check_latencies(lang_run *r, const lang_condition *c);
 void lang_record_loss(lang_run *r, const sim_event *loss);
 
 bool lang_is_measure(const scenario_command_info *condition);

@@ -80,8 +80,10 @@ void lang_history_init(lang_run *r, sim_arena *arena)
                 sim_arena_take(arena, lang_counts_by_node_n(r, i) * sizeof(uint64_t));
     r->counts = sim_arena_take(arena, (r->s->counters_n + 1) * sizeof *r->counts);
     r->commits = sim_arena_take(arena, (r->s->followed_n + 1) * sizeof *r->commits);
-    if (r->s->asks_latencies)
+    if (r->s->asks_latencies) {
         r->times = sim_arena_take(arena, r->s->names_n * sizeof *r->times);
+        r->writes_due = sim_arena_take(arena, (r->s->config.nodes + 1) * sizeof *r->writes_due);
+    }
 }
 
 bool lang_history_add(lang_run *r, const sim_event *n)
@@ -117,7 +119,7 @@ void lang_count(void *run, const sim_event *n)
     if (name && n->as.request.name && !strcmp(n->as.request.name, r->s->names[name - 1]) &&
         n->as.request.id > r->requests[name - 1])
         r->requests[name - 1] = n->as.request.id;
-    if (r->times && (n->kind == SIM_EVENT_REQUEST || n->kind == SIM_EVENT_RESPONSE))
+    if (r->times)
         lang_record_time(r, n);
     lang_history_add(r, n);
 }

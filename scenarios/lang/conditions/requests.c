@@ -1,6 +1,9 @@
 /* requests.c - what can be said of a request, and why one came to nothing. */
 #include "scenarios/lang/conditions/conditions.h"
+#include "sim/effects.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum { ANSWER_SHOWN_MAX = 200 };
@@ -174,7 +177,7 @@ static bool parse_latency(lang_parser *p, lang_predicate *out)
     return lang_parse_us(p, "the latency", &out->number);
 }
 
-void lang_record_time(lang_run *r, const sim_event *e)
+static void record_request(lang_run *r, const sim_event *e)
 {
     const char *name = e->as.request.name;
     const uint32_t number = name ? sim_key_find(&r->s->name_numbers, name, strlen(name)) : 0;
@@ -187,6 +190,64 @@ void lang_record_time(lang_run *r, const sim_event *e)
         times->ended = e->at;
         times->has_succeeded = true;
     }
+}
+
+/* A write that was held for longer than it takes has skipped nothing. */
+static bool skips_delay(const lang_run *r, const sim_event *e)
+{
+    if (sim_time_flows(r->t))
+        return false;
+    if (e->kind != SIM_EVENT_DISK)
+        return e->kind == SIM_EVENT_DELIVER;
+    const sim_disk_op op = e->as.disk.op_id;
+    return (op == SIM_DISK_OP_DURABLE || op == SIM_DISK_OP_NOTIFIED) &&
+           e->at < r->writes_due[e->node];
+}
+
+/* A request can depend on any message or write, such as those of an election. */
+static void mark_pending_requests(lang_run *r)
+{
+    for (lang_request_times *times = r->times; times < r->times + r->s->names_n; times++) {
+        sim_request q;
+        if (times->request && !times->hurried_by && sim_request_of(r->t, times->request, &q) &&
+            q.status == SIM_STATUS_PENDING)
+            times->hurried_by = r->step;
+    }
+}
+
+void lang_record_time(lang_run *r, const sim_event *e)
+{
+    if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
+        record_request(r, e);
+    else if (e->kind == SIM_EVENT_DISK && e->as.disk.op_id == SIM_DISK_OP_SUBMITTED)
+        r->writes_due[e->node] = e->at + sim_write_delay(r->t, e->node);
+    else if (skips_delay(r, e))
+        mark_pending_requests(r);
+}
+
+static bool fail_skipped_delay(lang_run *r, uint32_t request)
+{
+    const lang_step *step = r->times[request].hurried_by;
+    const char *name = r->s->names[request];
+    const bool is_own_line = step->args->request == request + 1;
+    (void)snprintf(r->error.text, sizeof r->error.text,
+                   "the latency of %s is unknown: line %" PRIu32
+                   " has skipped a delay while it was pending",
+                   name, step->trace_line);
+    (void)snprintf(r->error.hint, sizeof r->error.hint,
+                   "'%s' takes no time; %s it, wait with 'await %s ok within DURATION'",
+                   step->what->name, is_own_line ? "right after" : "before", name);
+    return false;
+}
+
+bool lang_check_latencies(lang_run *r, const lang_condition *c)
+{
+    for (uint32_t i = 0; c && r->times && i < c->n; i++) {
+        const lang_predicate *t = c->atoms[i].predicates;
+        if (t->what->ops->cluster_parse == parse_latency && r->times[t->request].hurried_by)
+            return fail_skipped_delay(r, t->request);
+    }
+    return true;
 }
 
 static bool has_no_latency(lang_run *r, const lang_predicate *t)
@@ -254,8 +315,10 @@ const scenario_command_info lang_request_conditions[] = {
     {.name = "latency",
      .forms = "NAME latency at least|most DURATION",
      .summary = "The time from a request until its success.",
-     .text = "Until the request is `ok`, no bound holds. `settle` takes no time, so wait with "
-             "`await`.",
+     .text = "Until the request is `ok`, no bound holds. Wait for it with `await`. A line that "
+             "names the latency fails, also after `not` or `never`, if a delay was skipped while "
+             "the request was pending. `settle` and `deliver` do that, and so does a line that "
+             "completes a write early on a slow disk, or with a `disk_latency` above the default.",
      .example = "cluster 3\nelect n1\ndisk all slow 500ms\npropose n1 \"add 1\" as w\n"
                 "await w ok within 2s\nexpect w.latency >= 500ms and w.latency < 600ms\n",
      .guesses = LANG_GUESSES({"took duration", "expect w *latency* at most {1s}", NULL}),
