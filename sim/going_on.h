@@ -35,6 +35,9 @@ void sim_note_excused_step(sim *t);
 bool sim_has_excused_step(const sim *t);
 /* Whether the scenario expects the violation of another invariant than that of this rule. */
 bool sim_violation_awaits_another(const sim *t, const char *rule);
+/* When the expected violation has not come, raises an early finding of another invariant, which
+ * was passed over for it.  False: there is none. */
+bool sim_violation_raise_unawaited(sim *t);
 /* Makes such a step the violation of a cluster that has none.  `deed` is a sentence. */
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
                               const char *deed);

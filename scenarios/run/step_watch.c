@@ -151,17 +151,21 @@ static step_findings judge_to_end(step_watch *watch)
 }
 
 /* A step can break several rules, and a scenario may expect the violation of only one of their
- * invariants.  Returns the line of the step, or 0. */
+ * invariants.  If it expects none of them, the first is the violation.  Returns the line of the
+ * step, or 0. */
 static uint32_t raise_first_step(const step_findings *found, sim *cluster)
 {
-    for (size_t i = 0; i < found->n; i++) {
-        const broken_rule *step = &found->at[i];
-        if (sim_violation_awaits_another(cluster, step->rule->name))
-            continue;
-        sim_violation_raise_step(cluster, step->rule->name, step->node, step->seq, step->deed);
-        return step->line;
-    }
-    return 0;
+    if (!found->n)
+        return 0;
+    const broken_rule *step = found->at, *end = found->at + found->n;
+    while (step < end && sim_violation_awaits_another(cluster, step->rule->name))
+        step++;
+    if (step == end && sim_violation_raise_unawaited(cluster))
+        return 0; /* the checker's own finding comes first */
+    if (step == end)
+        step = found->at;
+    sim_violation_raise_step(cluster, step->rule->name, step->node, step->seq, step->deed);
+    return step->line;
 }
 
 /* Judges the run by all rules, unless it has outgrown its window.  Returns whether it keeps

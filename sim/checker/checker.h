@@ -91,6 +91,8 @@ void sim_check_name_requests(sim_check *c, sim_request_namer *namer, const void 
 /* Makes the deferred finding the violation; its other_seq is the event that showed it.  Returns
  * the node of that event, or 0 if nothing is deferred or there is a violation already. */
 sim_id sim_check_raise_deferred(sim_check *c);
+/* If no finding of the awaited invariant is deferred, defers the first of another one. */
+void sim_check_defer_unawaited(sim_check *c);
 
 /* The highest index that any node has shown as committed. */
 uint64_t sim_check_committed(const sim_check *c);

@@ -275,7 +275,8 @@ struct sim_check {
     sim_check_finding finding;
     const char *awaited;         /* see sim_check_await(); NULL: none */
     sim_check_finding *deferred; /* the first early finding of that invariant, or NULL */
-    sim_id deferred_node;
+    sim_check_finding *unawaited; /* the first one of another invariant, or NULL */
+    sim_id deferred_node;         /* of `deferred`, or without that of `unawaited` */
     check_past_membership *past; /* the oldest first */
     size_t past_capacity, past_n;
     struct check_library *library; /* NULL until an engine needs it */

@@ -52,12 +52,16 @@ bool sim_violation_awaits_another(const sim *t, const char *rule)
     return sim_check_awaits_another(t->check, check_rule_named(rule));
 }
 
+bool sim_violation_raise_unawaited(sim *t)
+{
+    sim_check_defer_unawaited(t->check);
+    return sim_violation_raise_deferred(t);
+}
+
 void sim_violation_raise_step(sim *t, const char *rule, sim_id node, uint64_t seq,
                               const char *deed)
 {
     sim_check_accuse_step(t->check, check_rule_named(rule), node, seq, deed);
-    if (!sim_check_violation(t->check))
-        return;
     sim_violated(t, node, seq);
     t->was_deferred = true;
 }

@@ -114,6 +114,27 @@ TWO_INPUTS = """cluster 5; bug vote_by_length; bug ack_unverified_tail; bug no_n
 @pytest.mark.usefixtures("planted_bugs")
 def test_two_inputs_at_one_time_are_two_steps(t: Case) -> None:
     run(t, f'{TWO_INPUTS}; expect violation "Log Matching"').expect(0)
-    run(t, f'{TWO_INPUTS}; expect violation "Leader Completeness"').expect(1)
+    run(t, f'{TWO_INPUTS}; expect violation "Leader Completeness"').expect(
+        1, out="Log Matching is violated"
+    )
     only_second = TWO_INPUTS.replace("heartbeat n1; ", "")
     run(t, f'{only_second}; expect violation "Leader Completeness"').expect(0)
+
+
+@pytest.mark.parametrize(
+    ("bug", "lines", "verdict"),
+    [
+        ("vote_not_durable", "timeout n2; deliver n2 -> n3", "Election Safety is violated"),
+        ("heartbeat_unchecked", "elect n1; isolate n3; WRITE; settle; heal; HEARTBEAT", "violated"),
+    ],
+)
+@pytest.mark.parametrize("rest", ["", "; advance 1ms"])
+@pytest.mark.usefixtures("planted_bugs")
+def test_the_expectation_of_one_violation_hides_no_other(
+    t: Case, bug: str, lines: str, verdict: str, rest: str
+) -> None:
+    lines = lines.replace("WRITE", WRITE).replace("HEARTBEAT", "heartbeat n1; deliver n1 -> n3")
+    script = f"cluster 3; bug {bug}; {lines}"
+    alone = run(t, script).expect(1, out=verdict).out.splitlines()[0].partition(": ")[2]
+    script += f'; expect violation "Monotonic term"{rest}'
+    run(t, script).expect(1, out=alone, not_out="no invariant was violated")

@@ -61,7 +61,7 @@ def test_each_rule_that_the_first_unsafe_step_breaks_can_be_expected(t, invarian
 def test_a_later_unsafe_step_does_not_meet_the_expectation(t):
     x = t.scenario("x.scenario", f'{OLD_VOTE}expect violation "Election Safety"\n')
     t.wavetank("run", BUG, x).expect(0)
-    t.wavetank("run", BUG, "--bug=term_not_durable", x).expect(1, out="expected violation")
+    t.wavetank("run", BUG, "--bug=term_not_durable", x).expect(1, out='"monotonic term" violated')
 
 
 LONGER_LOG = """cluster 3
