@@ -138,3 +138,26 @@ def test_the_expectation_of_one_violation_hides_no_other(
     alone = run(t, script).expect(1, out=verdict).out.splitlines()[0].partition(": ")[2]
     script += f'; expect violation "Monotonic term"{rest}'
     run(t, script).expect(1, out=alone, not_out="no invariant was violated")
+
+
+RIVALS = "cluster 3; bug vote_twice; timeout n1; timeout n3"
+SAFETY = 'violation "Election Safety"'
+
+
+@pytest.mark.parametrize(
+    ("wait", "plain"),
+    [
+        (f"await {SAFETY} within 1500ms", "advance 1.5s"),
+        (f"settle until {SAFETY}", "settle"),
+        (f"settle only n1 n3 until {SAFETY}", "settle only n1 n3"),
+    ],
+)
+@pytest.mark.usefixtures("planted_bugs")
+def test_a_wait_for_a_violation_needs_its_expectation(t: Case, wait: str, plain: str) -> None:
+    run(t, f"{RIVALS}; {wait}").expect(2, err=f"write '{plain}', and after it: expect {SAFETY}")
+    run(t, f"{RIVALS}; {plain}; expect {SAFETY}").expect(0)
+    run(t, f"{RIVALS}; {wait}; expect {SAFETY}").expect(0)
+
+
+def test_a_violation_may_be_denied(t: Case) -> None:
+    run(t, f"{LED}; never {SAFETY} within 10ms; expect not {SAFETY}").expect(0)

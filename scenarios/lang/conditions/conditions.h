@@ -65,6 +65,8 @@ void lang_watch_bounds(lang_run *r, const lang_condition *c);
 
 /* Reports counts that are always 0, when the whole file was read. */
 void lang_check_counts(lang_parser *p);
+/* The same for a wait for a violation that no line expects, which fails whether or not it comes. */
+void lang_check_awaited_violations(lang_parser *p);
 
 /* Up to the end or `within`. */
 const lang_condition *lang_parse_condition(lang_parser *p);

@@ -426,6 +426,31 @@ static bool parse_violation(lang_parser *p, lang_predicate *out)
                         "there is no invariant %s", lang_quote(p->arena, name, strlen(name)));
 }
 
+void lang_check_awaited_violations(lang_parser *p)
+{
+    const lang_step *end = p->s->steps + p->s->steps_n, *wait = NULL;
+    for (const lang_step *step = p->s->steps; step < end; step++) {
+        const lang_args *a = step->args;
+        if (a->ends)
+            return;
+        if (!wait && a->condition && a->condition->violation && !a->passes_unmet)
+            wait = step;
+    }
+    if (!wait)
+        return;
+    sim_text hint = sim_text_of("write '");
+    if (wait->args->step == SCENARIO_STEP_FLOW) {
+        sim_text_put(&hint, "advance ");
+        sim_text_us(&hint, wait->args->us);
+    } else {
+        sim_text_add(&hint, wait->text, (size_t)(strstr(wait->text, " until ") - wait->text));
+    }
+    sim_text_format(&hint, "', and after it: expect %s", wait->args->condition->text);
+    lang_report_misleading(p->diags, lang_place_of(wait->line, wait->frame),
+                           sim_arena_keep(p->arena, &hint),
+                           "only 'expect' can let a violation pass");
+}
+
 static bool has_violations(const scenario_source *source)
 {
     return source->violation;
