@@ -32,6 +32,8 @@ bool sim_inject_for(sim *t, const char *reason, const sim_filter *head,
 bool sim_reactions_watch_link(const sim *t, sim_id from, sim_id to);
 /* Whether one catches all of them, whatever their type. */
 bool sim_reactions_catch_all(const sim *t, sim_id from, sim_id to);
+/* The line of a rule in force that has refused appends between these nodes, or 0. */
+uint32_t sim_refusal_line(const sim *t, sim_id a, sim_id b);
 /* Rules are numbered from 1, also those that have ended. */
 uint64_t sim_reactions_n(const sim *t);
 bool sim_reaction_has_caught(const sim *t, uint64_t number);

@@ -13,6 +13,7 @@ struct sim_reaction_rule {
     void *content_self;
     sim_set links[SIM_NODES_MAX + 1]; /* [from] has to; a release removes them */
     uint64_t command;                 /* its event, or 0 */
+    uint32_t line;                    /* of that command */
     bool has_caught;
     struct sim_reaction_rule *next;
 };
@@ -48,7 +49,8 @@ void sim_reactions_add(sim *t, const sim_reaction *reaction)
     *r = (rule){.given = *reaction,
                 .content = t->network.content,
                 .content_self = t->network.content_self,
-                .command = t->command};
+                .command = t->command,
+                .line = t->line};
     r->given.reason = sim_arena_text(&t->arena, reaction->reason, strlen(reaction->reason));
     for (sim_id id = 0; (id = sim_next(reaction->from, id));)
         r->links[id] |= reaction->to & ~sim_one(id);
@@ -215,6 +217,19 @@ bool sim_reactions_catch_all(const sim *t, sim_id from, sim_id to)
         if (sim_has(r->links[from], to) && !r->given.type && !r->given.id)
             return true;
     return false;
+}
+
+uint32_t sim_refusal_line(const sim *t, sim_id a, sim_id b)
+{
+    for (const rule *r = t->network.reactions; r; r = r->next) {
+        const bool refuses_appends =
+            r->given.what == SIM_SCRIPTED_REFUSE && r->given.type &&
+            sim_message_kind_of(t->engine, r->given.type - 1).rpc == SIM_RPC_APPEND;
+        if (refuses_appends && r->has_caught &&
+            (sim_has(r->links[a], b) || sim_has(r->links[b], a)))
+            return r->line;
+    }
+    return 0;
 }
 
 uint64_t sim_reactions_fingerprint(const sim *t)

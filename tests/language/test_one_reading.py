@@ -1,7 +1,9 @@
 """Lines that a reader can take in only one way: the run does that, or it fails and says why."""
 
+from pathlib import Path
+
 import pytest
-from harness import Case
+from harness import ROOT, Case
 from short_scripts import run
 
 LED = "cluster 3; elect n1"
@@ -161,3 +163,23 @@ def test_a_wait_for_a_violation_needs_its_expectation(t: Case, wait: str, plain:
 
 def test_a_violation_may_be_denied(t: Case) -> None:
     run(t, f"{LED}; never {SAFETY} within 10ms; expect not {SAFETY}").expect(0)
+
+
+@pytest.mark.slow
+def test_a_settle_that_a_refusal_keeps_going_names_it(t: Case) -> None:
+    program = Path(ROOT, "build/engines/etcd")
+    if not program.exists():
+        pytest.skip("run tools/engines etcd")
+    options = "--engine", str(program), "--no-trace", "-q"
+    start = f"""cluster 3; option settle_limit 300; elect n1
+        refuse n1 -> n2 AppendEntries "it sulks"; {WRITE} as w"""
+    run(t, f"{start}; settle", *options).expect(
+        3, out=["'refuse' in line 4", "advance 100ms"], not_out="raises it"
+    )
+    run(t, f"{start}; advance 100ms; expect w ok", *options).expect(0)
+
+
+def test_a_low_limit_is_not_blamed_on_a_refusal(t: Case) -> None:
+    script = """cluster 3; option settle_limit 20; elect n1; refuse n1 -> n2 AppendEntries "no"
+        repeat 15; heartbeat n1; end; settle"""
+    run(t, script).expect(3, out="option settle_limit raises it")
