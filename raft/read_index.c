@@ -83,7 +83,8 @@ static void confirm(raft *r)
     q->confirmed = confirmed;
     if (confirmed >= q->timed && q->round - confirmed < RAFT_ROUNDS_KEPT) {
         q->lease_at = q->sent_at[confirmed % RAFT_ROUNDS_KEPT];
-        q->lease = !q->lease_over && r->transfer.to == 0;
+        q->lease =
+            (!q->lease_over && r->transfer.to == 0) || RAFT_BUG(r, LEASE_SURVIVES_TRANSFER);
     }
     uint32_t n = 0;
     while (n < q->n && q->at[n].round <= confirmed)

@@ -183,3 +183,12 @@ def test_a_low_limit_is_not_blamed_on_a_refusal(t: Case) -> None:
     script = """cluster 3; option settle_limit 20; elect n1; refuse n1 -> n2 AppendEntries "no"
         repeat 15; heartbeat n1; end; settle"""
     run(t, script).expect(3, out="option settle_limit raises it")
+
+
+@pytest.mark.parametrize("cut", ["cut n1 -> n3", f"isolate n3; {WRITE}"])
+@pytest.mark.usefixtures("planted_bugs")
+def test_the_lease_that_survives_a_transfer_is_renewed_too(t: Case, cut: str) -> None:
+    script = f"""cluster 3; option lease_reads on; preset elected n1; {cut}; transfer n1 -> n3
+        heartbeat n1; settle; read n1 "get" lease as r"""
+    run(t, f"{script}; expect r refused no_lease").expect(0)
+    run(t, f"{script}; expect r ok", "--bug", "lease_survives_transfer").expect(0)
