@@ -105,3 +105,15 @@ def test_a_written_scenario_that_ends_before_the_expected_error_is_no_mistake(t,
     t.write("x.scenario", f'{script}; expect w ok "error"'.replace("; ", "\n"))
     t.wavetank(*command, "x.scenario").expect(1)
     t.wavetank("run", written).expect(1, out="expected n2 last 1")
+
+
+@pytest.mark.parametrize("branch", ["", ":do isolate n3\n"])
+def test_a_run_that_is_saved_before_the_expected_error_is_no_mistake(t, branch):
+    script = 'cluster 3; elect n1; propose n1 "mul 2" as w; settle; expect w ok "error"'
+    answer = re.search(r'found w ok "(.*)"', run(t, script).out)[1]
+    run(t, script.replace("error", answer)).expect(0)
+    keys = f"{branch}:save saved.scenario\n"
+    t.wavetank("replay", "--step", "--at", "60", TRACE, stdin=keys).expect(0, out="saved")
+    assert "mul 2" in t.read("saved.scenario")
+    assert answer not in t.read("saved.scenario")
+    t.wavetank("run", "saved.scenario").expect(0)

@@ -403,8 +403,8 @@ static bool save(debugger *d, const char *argument, bool force)
         const scenario_settings settings = {.engine = d->trace->header.engine};
         sim_text file = {0};
         scenario_write_with_settings(trace_or_empty(text.at), &settings, &file);
-        if (text.len)
-            scenario_expect_errors(&text);
+        if (file.len)
+            scenario_expect_errors(&file);
         saved = write_saved(d, path.at, file.at, force, argument);
         sim_text_free(&file);
     }
