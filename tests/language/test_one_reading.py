@@ -192,3 +192,12 @@ def test_the_lease_that_survives_a_transfer_is_renewed_too(t: Case, cut: str) ->
         heartbeat n1; settle; read n1 "get" lease as r"""
     run(t, f"{script}; expect r refused no_lease").expect(0)
     run(t, f"{script}; expect r ok", "--bug", "lease_survives_transfer").expect(0)
+
+
+def test_the_hint_for_not_all_at_once_works(t: Case) -> None:
+    start = f"{LED}; isolate n2; {WRITE}; settle; expect"
+    form = "not n1 last 2 durable 2 or not n2 last 2 durable 2"
+    run(t, f"{start} any n1 n2 not last 2 durable 2").expect(2, err=f"each node: {form}\n")
+    run(t, f"{start} {form}").expect(0)
+    run(t, f"{start} {form.replace('n2', 'n3')}").expect(1)
+    run(t, f"{start} any followers not last 2 durable 2").expect(2, err="with 'or' between")

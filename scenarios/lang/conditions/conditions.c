@@ -74,6 +74,20 @@ static bool misplaced_not(lang_parser *p, const lang_token *t)
                         "'not' after a node goes with one node and one condition");
 }
 
+/* `any n1 n2 not up leader`. */
+static bool misplaced_not_after_any(lang_parser *p, const lang_token *t, const lang_atom *a)
+{
+    sim_text hint = sim_text_of("for not all at once, deny it of each node");
+    for (sim_id id = 0; !a->nodes.words && (id = sim_next(a->nodes.fixed, id));)
+        sim_text_format(&hint, "%s not %s %s", id == sim_next(a->nodes.fixed, 0) ? ":" : " or",
+                        p->names[id], a->predicates_text);
+    if (a->nodes.words)
+        sim_text_put(&hint, ", with 'or' between them");
+    p->has_final_hint = true;
+    return lang_mistake(p, t, sim_arena_keep(p->arena, &hint),
+                        "'not' after 'any' and its nodes goes with one condition");
+}
+
 /* `commit at least 2 commit at most 4` is a range. */
 static bool may_repeat(const lang_parser *p, const lang_predicate *earlier)
 {
@@ -192,6 +206,8 @@ static bool parse_predicates(lang_parser *p, lang_atom *out)
     }
     const bool is_clear =
         out->says_any || (lang_is_one(p, out->nodes) && !(out->nodes.words & LANG_LEADER));
+    if (out->says_any && !out->negated && n > 1)
+        return misplaced_not_after_any(p, negation, out);
     if (out->negated || n > 1 || !is_clear)
         return misplaced_not(p, negation);
     out->negated = true;
