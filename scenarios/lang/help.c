@@ -228,7 +228,7 @@ static meanings meanings_of(const char *name)
     if (!command && !condition && !option && !refusal)
         condition =
             is_message(name) ? lang_condition_named("message", 7) : condition_with(name);
-    if (lang_has_word("and or not", name) && !strchr(name, ' '))
+    if (lang_has_word("and or not any", name) && !strchr(name, ' '))
         command = lang_command_named("expect", strlen("expect"));
     return (meanings){command, condition, option, refusal, sim_app_find(name)};
 }

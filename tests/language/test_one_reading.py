@@ -201,3 +201,22 @@ def test_the_hint_for_not_all_at_once_works(t: Case) -> None:
     run(t, f"{start} {form}").expect(0)
     run(t, f"{start} {form.replace('n2', 'n3')}").expect(1)
     run(t, f"{start} any followers not last 2 durable 2").expect(2, err="with 'or' between")
+
+
+@pytest.mark.parametrize(
+    ("faults", "condition", "found"),
+    [
+        ("crash n3", "any n2 n3 applied 5", "n2 applied 0 and n3 crashed"),
+        ("crash n2 n3", "any n2 n3 applied 5", "n2 crashed and n3 crashed"),
+        ("", "any n1 n2 applied 5", "n1 applied 1 and n2 applied 0"),
+        ("crash n3", "any n2 n3 not applied 0", "n2 applied 0 and n3 crashed"),
+        ("", "any n1 n2 not applied at most 1", "n1 applied 1 and n2 applied 0"),
+    ],
+)
+def test_a_failed_any_shows_each_node(t: Case, faults: str, condition: str, found: str) -> None:
+    result = run(t, f"{LED}; {faults}; expect {condition}")
+    result.expect(1, out=f"expected {condition}, found {found}\n")
+
+
+def test_help_knows_any(t: Case) -> None:
+    t.wavetank("help", "any").expect(0, out="expect any NODES CONDITION")

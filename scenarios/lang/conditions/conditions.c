@@ -730,11 +730,38 @@ static void show_node(lang_run *r, const lang_atom *a, sim_id node, sim_text *ou
         lang_show_other_value(r, &a->predicates[i], node, out);
 }
 
+static void show_each_node(lang_run *r, const lang_atom *a, sim_set nodes, sim_text *out)
+{
+    for (sim_id id = 0; (id = sim_next(nodes, id));) {
+        sim_text_format(out, "%s%s", id == sim_next(nodes, 0) ? "" : " and ", lang_name(r, id));
+        show_node(r, a, id, out);
+    }
+}
+
+/* Shows `any n1 n2 not up` unless one node decides it.  Its atom is the denial of `n1 n2 up`, but
+ * `not n1 n2 up` would read as none of them. */
+static bool show_any_not(lang_run *r, const lang_atom *a, sim_set named, sim_text *expected,
+                         sim_text *actual)
+{
+    sim_set set = 0;
+    const bool is_any_not = a->of_nodes && a->negated && !a->needs_one && !a->is_in_never &&
+                            a->n == 1 && find_subjects(r, a, a->nodes, named, &set, NULL) &&
+                            sim_count(set) > 1;
+    if (!is_any_not || unknown_nodes(r, a, named))
+        return false;
+    const int nodes_len = (int)(strlen(a->text) - strlen(a->predicates_text));
+    sim_text_format(expected, "any %.*snot %s", nodes_len, a->text, a->predicates_text);
+    show_each_node(r, a, set, actual);
+    return true;
+}
+
 static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *expected,
                       sim_text *actual)
 {
     sim_id decider;
     const truth found = truth_of_atom(r, a, named, &decider);
+    if (found != IS_FALSE && show_any_not(r, a, named, expected, actual))
+        return;
     if (a->negated)
         sim_text_put(expected, strncmp(a->text, "no ", 3) ? "not " : "");
     if (unknown_nodes(r, a, named)) {
@@ -755,12 +782,9 @@ static void show_atom(lang_run *r, const lang_atom *a, sim_set named, sim_text *
         sim_text_put(actual, why);
         return;
     }
-    if (found == IS_FALSE && a->says_any) {
+    if (found != IS_TRUE && a->says_any) {
         sim_text_put(expected, a->text);
-        for (sim_id id = 0; (id = sim_next(set, id));) {
-            sim_text_format(actual, "%s%s", id == sim_next(set, 0) ? "" : ", ", lang_name(r, id));
-            show_node(r, a, id, actual);
-        }
+        show_each_node(r, a, set, actual);
         return;
     }
     if (found == IS_TRUE && !decider) {
