@@ -6,6 +6,7 @@
  *
  *     setle                    settle                 a slip in a word of the language
  *     kill n2                  crash n2               another name, from the table below
+ *     drop PreVoteResponse     drop PreVoteReply      another ending of a message's type
  *     advance 2 seconds        advance 2s             a unit
  *     propose n1 add 5         propose n1 "add 5"     quotes
  *     cut n1 => n2             cut n1 -> n2           an arrow
@@ -103,6 +104,21 @@ static bool differs_by_one_letter(const char *a, const char *b)
            (a[0] == b[1] && a[1] == b[0] && strcmp(a + 2, b + 2) == 0);
 }
 
+/* `RequestVoteResponse` for RequestVoteReply, and `RequestVoteArgs` for RequestVote. */
+static bool is_name_of_message(const lang_parser *p, const char *written, const char *type)
+{
+    size_t stem = strlen(type);
+    if (!lang_type_of(p, &(lang_token){.text = type, .len = (uint32_t)stem}))
+        return false;
+    const bool is_reply =
+        stem > strlen("Reply") && !strcmp(type + stem - strlen("Reply"), "Reply");
+    if (is_reply)
+        stem -= strlen("Reply");
+    return strncmp(written, type, stem) == 0 &&
+           lang_lists_word(is_reply ? "response resp result" : "request req args",
+                           written + stem, NULL);
+}
+
 /* `deliver2` and `heal,` are no slips, because what they add may mean something.  Words of two
  * letters are too much alike. */
 static bool is_spelling_of(const lang_parser *p, const char *written, const char *word)
@@ -112,7 +128,7 @@ static bool is_spelling_of(const lang_parser *p, const char *written, const char
     for (const char *at = written; *at; at++)
         if (!isalpha((unsigned char)*at) && !strchr("_-", *at) && !strchr(word, *at))
             return false;
-    if (lang_is_same_word(word, strlen(word), written))
+    if (lang_is_same_word(word, strlen(word), written) || is_name_of_message(p, written, word))
         return true;
     for (lang_guess_cursor c = {0}; lang_next_guess(&c);)
         if (lang_lists_word(c.guess->words, written, NULL))
@@ -272,7 +288,12 @@ void draft_correct_line(mender *m, const draft *mended, scenario_diagnostic *mis
 void draft_correct_word(mender *m, const draft_verdict *v, scenario_diagnostic *mistake)
 {
     const lang_token *written = &m->parser->line->tokens[v->at];
-    if (v->similar && !v->has_rival && !written->dollar && !written->quoted &&
-        is_spelling_of(m->parser, written->text, v->similar))
+    const char *name = m->parser->similar.name;
+    if (written->dollar || written->quoted)
+        return;
+    if (name && is_name_of_message(m->parser, written->text, name))
+        correct(m, mistake, v->at, v->at + 1, name);
+    else if (v->similar && !v->has_rival &&
+             is_spelling_of(m->parser, written->text, v->similar))
         correct(m, mistake, v->at, v->at + 1, v->similar);
 }
