@@ -221,3 +221,20 @@ def test_a_correction_that_makes_the_text_look_foreign_is_still_printed(t):
     """The shorter word moves the last byte into the part by which an encoding is recognized."""
     t.write("a.scenario", b"cluster 3\nelecct n1\n#\001 xxxxx caf\351\n")
     t.wavetank("check", "--fix", "a.scenario").expect(2, out="+elect n1")
+
+
+@pytest.mark.parametrize(
+    ("line", "mended", "second"),
+    [
+        ('partition "n1 n2" | n3', "partition n1 n2 | n3", "n4 is in no group"),
+        ("split n1 | n2", "partition n1 | n2", "n3 n4 are in no group"),
+        ("partiton n1 | n2", "partition n1 | n2", "n3 n4 are in no group"),
+        ("assert not all up", "expect not all up", "has two meanings"),
+    ],
+)
+def test_a_second_mistake_does_not_hide_the_hint_for_the_first(t, line, mended, second):
+    first = t.wavetank("check", t.write("x.scenario", f"cluster 4\n{line}\n")).expect(2)
+    assert f"write: {mended}" in first.err or f"did you mean '{mended.split()[0]}'" in first.err
+    t.wavetank("check", "--fix", "x.scenario").expect(2)
+    assert '"' in line or t.lines("x.scenario")[1] == mended
+    t.wavetank("check", t.write("x.scenario", f"cluster 4\n{mended}\n")).expect(2, err=second)

@@ -204,7 +204,7 @@ draft_verdict draft_judge(mender *m, const draft *d)
         v.is_valid = v.command->ops->role != SCENARIO_ROLE_END || d->n == 1;
         return v;
     }
-    scenario_diagnostics mistakes = {0};
+    scenario_diagnostics mistakes = {.is_lenient = m->is_lenient};
     lang_parser *p = new_scratch(m->parser, d, &mistakes);
     const lang_line line = {.file = p->s->files, .number = 1, .tokens = tokens, .n = d->n};
     p->line = &line;

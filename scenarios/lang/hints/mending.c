@@ -378,6 +378,28 @@ static bool find_drafts(mender *m, const draft *d, drafts *out)
     return false;
 }
 
+static draft draft_of_tokens(const lang_parser *p)
+{
+    draft d = {0};
+    for (uint32_t i = 0; i < p->n; i++)
+        draft_add(&d, (draft_word){p->tokens[i], NULL});
+    return d;
+}
+
+/* The mended line may have a second mistake, as a `partition` that leaves out a node.  That one
+ * gets its own hint once the first is corrected.  NULL if it is the line's only mistake. */
+static const char *offer_misleading_lines(mender *m, const draft *written, drafts *out)
+{
+    m->trials_left = TRIALS_MAX;
+    m->is_lenient = true;
+    const draft as_written = draft_of_tokens(m->parser);
+    const char *lines = NULL;
+    if (!draft_judge(m, &as_written).is_valid && find_drafts(m, written, out))
+        lines = offer_lines(m, written, out);
+    m->is_lenient = lines != NULL;
+    return lines;
+}
+
 /* The hint from the search, or NULL.  *out gets the drafts that it is about. */
 static const char *offer(mender *m, const draft *written, drafts *out)
 {
@@ -395,6 +417,11 @@ static const char *offer(mender *m, const draft *written, drafts *out)
         if (lines)
             return lines;
     }
+    lines = offer_misleading_lines(m, written, other);
+    if (lines) {
+        *out = *other;
+        return lines;
+    }
     /* No draft keeps the meaning, but the form of its command may help. */
     if (out->n && !draft_keeps_subject(m, written, out->at))
         out->n = 0;
@@ -410,14 +437,6 @@ static bool is_guess(const draft_verdict *v, const char *word, const char *name)
             !lang_is_same_word(name, strlen(name), word))
             return true;
     return false;
-}
-
-static draft draft_of_tokens(const lang_parser *p)
-{
-    draft d = {0};
-    for (uint32_t i = 0; i < p->n; i++)
-        draft_add(&d, (draft_word){p->tokens[i], NULL});
-    return d;
 }
 
 /* What the parser's "did you mean …?" is worth. */

@@ -64,6 +64,7 @@ typedef struct mender {
     const draft *written; /* the author's line, once drafts are sought */
     uint32_t trials_left; /* each draft_judge() uses one */
     bool has_offered;     /* the hint has the first draft that was found */
+    bool is_lenient; /* a draft is valid even if it misleads: see lang_report_misleading() */
     sim_text conversions; /* of draft_converts(): lines "written mended" */
 } mender;
 
