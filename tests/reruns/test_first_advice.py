@@ -37,7 +37,27 @@ def test_the_hint_works_if_the_leader_steps_down_during_converge(t):
     out = run(t, f"{start}; converge").expect(1, out="= n2 stepped down during it").out
     advice = re.search(r"before it, write '(.*)'", out)[1]
     run(t, f"{start}; {advice}; converge", "--seeds", "1..10").expect(0)
-    run(t, "cluster 3; converge").expect(1, out="use 'elect'", not_out="stepped down")
+    assert "try `advance`" in out
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        "cluster 3",
+        "cluster 3; option election_timeout 8s..9s",
+        "cluster 3; elect n1; pause n1",
+        "cluster 5; elect n1; crash n1 n2",
+    ],
+)
+def test_the_hint_works_if_converge_finds_no_leader(t, start):
+    out = run(t, f"{start}; converge", "-q").expect(1, not_out="stepped down").out
+    advice = re.search(r"before it, write '(await .*)'", out)[1]
+    run(t, f"{start}; {advice}; converge").expect(0)
+
+
+@pytest.mark.parametrize("fault", ["crash n1 n2", "isolate n1 n2", "hold n1 n2 -> n3; pause n1"])
+def test_converge_offers_no_wait_if_nobody_can_be_elected(t, fault):
+    run(t, f"cluster 3; {fault}; converge", "-q").expect(1, not_out="await")
 
 
 @pytest.mark.slow

@@ -29,8 +29,14 @@ void wait_say_no_timer(inquiry *q, const char *command, sim_id id)
     }
     const bool has_own_timers =
         sim_modes_include(trace_model_options(q->model, id)->modes, "own_timers");
+    /* Before the failed `converge`, the leader that it has deposed still led.  It had no timer
+     * to fire, and its followers heard it. */
+    const bool has_deposed = trace_verb(q->command) == SIM_VERB_CONVERGE && !q->leader &&
+                             q->step_down && q->step_down->ended > q->command;
     wait_say(q, WAIT_DETAIL, "no timer fires while time stands still; try %s`advance`",
-             has_own_timers ? "" : wait_format(q, "`%s %s` or ", command, wait_name(q, id)));
+             has_own_timers || has_deposed
+                 ? ""
+                 : wait_format(q, "`%s %s` or ", command, wait_name(q, id)));
 }
 
 /* ---- candidates ---- */

@@ -1,5 +1,7 @@
 /* converge.c - `converge`: heartbeats and deliveries until the followers have caught up. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/base/compare.h"
+#include "sim/quorum.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -63,15 +65,56 @@ static bool give_up(lang_run *r, char *expected, char *actual, const lang_parts 
     return false;
 }
 
+/* The node's voters that run, and can talk with it, are a majority. */
+static bool reaches_quorum(const lang_run *r, sim_id node)
+{
+    const sim_view *v = lang_view(r, node);
+    sim_set heard = 0;
+    for (sim_id id = 0; (id = sim_next(v->voters | v->outgoing, id));) {
+        const bool is_linked = id == node || (r->source->is_linked(r->self, node, id) &&
+                                              r->source->is_linked(r->self, id, node));
+        if (is_linked && sim_lifecycle_of(r->t, id) == SIM_UP && !sim_disk_is_held(r->t, id))
+            heard |= sim_one(id);
+    }
+    return sim_has(heard, node) && sim_is_quorum(heard, v->voters, v->outgoing, false);
+}
+
+/* Ample time for an election, or 0 if no node can win one. */
+static sim_us time_for_election(const lang_run *r)
+{
+    enum { TIMEOUTS = 10 };
+    sim_us timeout = 0;
+    for (sim_id id = 0; (id = sim_next(sim_first_nodes(sim_nodes(r->t)), id));)
+        if (reaches_quorum(r, id))
+            timeout = sim_max(timeout, sim_node_options_of(r->t, id)->election_timeout.high);
+    return TIMEOUTS * timeout;
+}
+
+/* former: the leader that has stepped down during this line, or 0.  Waiting for a leader before
+ * the line would not help then, because there was one. */
+static void hint_at_election(lang_run *r, sim_id former)
+{
+    const sim_us time = time_for_election(r);
+    if (!time)
+        return;
+    sim_text hint = sim_text_of("");
+    if (former)
+        sim_text_format(&hint, "%s stepped down during it, and ", lang_name(r, former));
+    sim_text_format(&hint, "it starts no election; before it, write '%s ",
+                    former ? "advance" : "await leader within");
+    sim_text_us(&hint, time);
+    (void)snprintf(r->error.hint, sizeof r->error.hint, "%s'", hint.at);
+    sim_text_free(&hint);
+}
+
 static bool fail_without_leader(lang_run *r)
 {
     const sim_id paused = lang_leader(r);
     sim_text expected = sim_text_of(paused ? "leader up" : "leader");
     sim_text actual =
         sim_text_formatted("%s%s", lang_name(r, paused), paused ? " paused" : "no leader");
-    r->error =
-        (sim_error){.text = "converge cannot finish: no leader is running",
-                    .hint = "it starts no election; use 'elect' or 'await leader within 5s'"};
+    r->error = (sim_error){.text = "converge cannot finish: no leader is running"};
+    hint_at_election(r, 0);
     lang_parts parts = {0};
     lang_add_part(
         &parts,
@@ -129,18 +172,6 @@ static bool parse_converge(lang_parser *p, lang_args *out)
     return lang_parse_done(p);
 }
 
-/* Waiting for a leader before the line would not help, because there was one. */
-static void hint_at_step_down(lang_run *r, sim_id former)
-{
-    enum { TIMEOUTS = 10 };
-    sim_text hint = sim_text_formatted(
-        "%s stepped down during it, and it starts no election; before it, write 'advance ",
-        lang_name(r, former));
-    sim_text_us(&hint, TIMEOUTS * sim_node_options_of(r->t, former)->election_timeout.high);
-    (void)snprintf(r->error.hint, sizeof r->error.hint, "%s'", hint.at);
-    sim_text_free(&hint);
-}
-
 static bool run_converge(lang_run *r, const lang_args *a)
 {
     (void)a;
@@ -149,7 +180,7 @@ static bool run_converge(lang_run *r, const lang_args *a)
         sim_id leader = 0;
         if (!lang_converge_next(r, &leader)) {
             if (first && !lang_leader(r) && sim_lifecycle_of(r->t, first) == SIM_UP)
-                hint_at_step_down(r, first);
+                hint_at_election(r, first);
             return false;
         }
         if (!leader)
