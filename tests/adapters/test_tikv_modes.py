@@ -29,7 +29,8 @@ EFFECTS = {
         expect sent n1 -> n2 AppendEntries 1 times""",
     "skip_bcast_commit": """elect n1; propose n1 "add 1"; settle
         expect n1 commit 2 and n2 commit 1""",
-    "small_limits": """elect n1; repeat 12; propose n1 "add 1"; end; propose n1 "add 1" as last
+    "small_limits": """elect n1; repeat 12; propose n1 "add 1" as w
+        expect w pending or w refused log_full; end; propose n1 "add 1" as last
         expect last refused log_full""",
 }
 

@@ -26,6 +26,7 @@ PASSING = {
     "denial_after_a_restart": f"{LED}; crash all; restart n1; {WRITE} as w; expect not w ok",
     "denial_for_a_client": f'{LED}; crash n1 n2; request alice "add 1" as w; never w ok within 1s',
     "denial_at_a_cut_off_leader": f"{SPLIT}; {WRITE} as w; never w ok within 1s",
+    "any_answer_is_asked_for": f"cluster 3; {WRITE} as w; await not w pending within 1s",
     "double_denial": f"cluster 3; {WRITE} as w; never not w refused within 10ms",
     "drift_before_a_start": f"{LED}; crash n3; drift n3 10%; advance 100ms; restart n3",
     "drift_before_a_crash": f"{LED}; drift n3 10%; advance 100ms; crash n3",

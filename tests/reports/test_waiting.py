@@ -68,7 +68,8 @@ def test_a_server_that_answers_without_progress_is_named(t):
 def test_writes_that_spoil_a_transfer_are_named(t):
     needs_bugs(t)
     script = "cluster 2; bug transfer_takes_writes; preset elected n1; transfer n1 -> n2 as t; "
-    script += 'repeat 50; propose n1 "add 1"; advance 4ms; end; await t ok within 1s'
+    script += 'repeat 50; propose n1 "add 1" as w; expect w pending or w refused; advance 4ms; '
+    script += "end; await t ok within 1s"
     run(t, script, "--no-trace").expect(1, out="more entries during the transfer")
 
 

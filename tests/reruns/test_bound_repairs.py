@@ -179,7 +179,7 @@ def test_a_repair_must_not_break_an_earlier_line_with_other_seeds(t: Case) -> No
 @pytest.mark.slow
 def test_a_mode_that_causes_the_failure_is_named_before_the_engine(t: Case) -> None:
     start = 'cluster 3; option modes "forwarding"; elect n1'
-    forwarded = f'{start}; propose n2 "add 1" as w; settle; expect not w ok'
+    forwarded = f'{start}; propose n2 "add 1" as w; settle; expect w refused'
     core = 'on the built-in Raft, where the modes "forwarding" must go too'
     without = 'without line 2: option modes "forwarding"'
     assert changes(t, forwarded, "--engine", ETCD) == [without, core]

@@ -68,13 +68,14 @@ static lang_progress review_session_request(lang_run *r, lang_watch *w)
 }
 
 /* `never w ok` also holds if no leader ever had the write, and has then tested nothing.  So a
- * denial counts only if `may_deny`. */
+ * denial counts only if `may_deny`.  `not w pending` denies no outcome: it asks for any. */
 static bool asks_for_outcome(const lang_condition *c, uint32_t name, bool may_deny)
 {
     for (uint32_t i = 0; c && i < c->n; i++) {
         const lang_atom *atom = &c->atoms[i];
         const lang_predicate *t = atom->predicates;
-        const bool is_denial = atom->negated != atom->is_in_never;
+        const bool is_denial =
+            atom->negated != atom->is_in_never && t->status != SIM_STATUS_PENDING;
         if (t->what == lang_request_conditions && t->request == name &&
             (may_deny || !is_denial))
             return true;
