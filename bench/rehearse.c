@@ -41,8 +41,7 @@ static void rehearse_search(uint64_t seed, scenario_book *book)
 {
     static search_run run;
     run.moves_n = 0;
-    search_generator g = {.run = &run, .random = {.key = seed}};
-    g.nodes = (sim_id)scenario_config(scenario_book_head(book))->nodes;
+    search_generator g = {.run = &run, .random = {.key = seed}, .nodes = seed % 4 ? 3 : 5};
     search_player_begin(&g.player, book,
                         sim_new(&(sim_config){.nodes = g.nodes, .seed = seed}, NULL));
     search_generate(&g);
@@ -55,10 +54,9 @@ int main(void)
     bool well = rehearse((bench_case){"observed", "", 3, 100000, run_observed});
     for (size_t i = 0; well && i < cluster_cases_n; i++)
         well = rehearse(cluster_cases[i]);
-    scenario_book *three = search_book_for(3), *five = search_book_for(5);
+    scenario_book *book = search_book_for(5);
     for (uint64_t seed = 1; seed <= 2000; seed++)
-        rehearse_search(seed, seed % 4 ? three : five);
-    scenario_book_free(three);
-    scenario_book_free(five);
+        rehearse_search(seed, book);
+    scenario_book_free(book);
     return well ? 0 : 1;
 }

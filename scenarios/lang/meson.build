@@ -1,5 +1,8 @@
 # The scenario language.
-scenario_files = files(
+# A search runs these for each of its lines.
+lang_hot_files = files('conditions/conditions.c', 'interpreter.c', 'match.c', 'selectors.c',
+  'session.c')
+lang_other_files = files(
   'annotation_syntax.c',
   'arguments.c',
   'blocks.c',
@@ -36,7 +39,6 @@ scenario_files = files(
   'condition_query.c',
   'conditions/cluster.c',
   'conditions/comparisons.c',
-  'conditions/conditions.c',
   'conditions/event_values.c',
   'conditions/history.c',
   'conditions/measures.c',
@@ -79,11 +81,9 @@ scenario_files = files(
   'hints/sentences.c',
   'hints/spelling.c',
   'goal.c',
-  'interpreter.c',
   'let_names.c',
   'lexer.c',
   'lifetime.c',
-  'match.c',
   'names.c',
   'outline.c',
   'overrides.c',
@@ -91,13 +91,14 @@ scenario_files = files(
   'relations.c',
   'rows.c',
   'scenario.c',
-  'selectors.c',
   'settings_lines.c',
   'simulated_source.c',
-  'session.c',
   'stepper.c',
   'synonyms.c',
 )
+scenario_files = lang_hot_files + lang_other_files
+lang_hot = static_library('scenario_hot', lang_hot_files, include_directories: root,
+  override_options: hot_options, build_by_default: false)
 # It does not name libsim.a, whose build may need it for the rehearsal (bench/profile).
-scenario_lib = static_library('scenario', scenario_files, include_directories: root,
-  build_by_default: is_top)
+scenario_lib = static_library('scenario', lang_other_files, include_directories: root,
+  objects: lang_hot.extract_all_objects(recursive: false), build_by_default: is_top)

@@ -439,6 +439,9 @@ sim_set lang_members(const lang_run *r)
 bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *out,
                   const char **why)
 {
+    *out = nodes.fixed;
+    if (!nodes.words && !nodes.lets)
+        return true;
     sim_set all = sim_first_nodes(r->s->config.nodes), set = nodes.fixed;
     const char *missing = NULL;
     if (nodes.words & LANG_ALL)

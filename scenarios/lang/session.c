@@ -19,10 +19,11 @@ struct scenario_book {
     lang_parser *parser;
     scenario_diagnostics mistakes;
     passage head;
-    sim_key_table texts;
-    passage *passages; /* by the number of their text */
+    sim_key_table forms;
+    passage *passages; /* by the number of their form */
     size_t passages_capacity;
     size_t steps_n;
+    sim_text form, line, command; /* of the latest text */
 };
 
 /* Moves the steps that were just parsed to where further parsing cannot reach them. */
@@ -60,7 +61,10 @@ void scenario_book_free(scenario_book *book)
     scenario_free(book->parser->s);
     free(book->parser);
     scenario_diagnostics_free(&book->mistakes);
-    sim_key_table_free(&book->texts);
+    sim_key_table_free(&book->forms);
+    sim_text_free(&book->form);
+    sim_text_free(&book->line);
+    sim_text_free(&book->command);
     free(book->passages);
     free(book);
 }
@@ -75,23 +79,59 @@ size_t scenario_book_steps_n(const scenario_book *book)
     return book->steps_n;
 }
 
-static passage passage_of(scenario_book *book, const char *lines)
+static passage parse_passage(scenario_book *book, const char *lines)
 {
-    const uint32_t known = book->texts.n;
-    const uint32_t number = sim_key_number(&book->texts, lines, strlen(lines));
-    if (book->texts.n == known)
-        return book->passages[number];
     scenario *s = book->parser->s;
     const uint64_t reported = book->mistakes.reported;
     s->steps = NULL;
     s->steps_n = s->steps_capacity = 0;
-    lang_unroll_more(book->parser, book->texts.at[number].text);
+    lang_unroll_more(book->parser, sim_arena_text(&s->arena, lines, strlen(lines)));
     if (book->mistakes.reported > reported)
         s->steps_n = 0;
-    book->passages = sim_grow(book->passages, &book->passages_capacity, (size_t)number + 1,
-                              sizeof *book->passages);
-    book->passages[number] = take_steps(book);
+    return take_steps(book);
+}
+
+static passage passage_of_form(scenario_book *book, const char *form, size_t len,
+                               const char *lines)
+{
+    const uint32_t known = book->forms.n;
+    const uint32_t number = sim_key_number(&book->forms, form, len);
+    if (book->forms.n > known) {
+        book->passages = sim_grow(book->passages, &book->passages_capacity, (size_t)number + 1,
+                                  sizeof *book->passages);
+        book->passages[number] = parse_passage(book, lines);
+    }
     return book->passages[number];
+}
+
+static void set_text(sim_text *text, const char *from, const char *to)
+{
+    sim_text_clear(text);
+    sim_text_add(text, from, (size_t)(to - from));
+}
+
+static passage passage_of(scenario_book *book, const char *lines)
+{
+    /* Only a command that needs no lexer is cut out of the form. */
+    const char *quote = lines + strcspn(lines, "\"\n");
+    const char *command = quote + 1;
+    const char *end =
+        *quote == '"' ? command + strspn(command, "abcdefghijklmnopqrstuvwxyz 0123456789") : NULL;
+    if (!end || *end != '"')
+        return passage_of_form(book, lines, strlen(lines), lines);
+    set_text(&book->form, lines, command);
+    sim_text_put(&book->form, end);
+    const passage p = passage_of_form(book, book->form.at, book->form.len, lines);
+    if (!p.n)
+        return p;
+    assert(p.steps->args->role == SCENARIO_ROLE_REQUEST);
+    set_text(&book->line, lines, end + strcspn(end, "\n"));
+    set_text(&book->command, command, end);
+    lang_args *args = (lang_args *)p.steps->args; /* only this book has them */
+    p.steps->text = book->line.at;
+    args->text = book->command.at;
+    args->len = book->command.len;
+    return p;
 }
 
 /* ---- playing ----------------------------------------------------------------------------- */
@@ -113,6 +153,7 @@ scenario_session *scenario_session_new(scenario_book *book, sim *t, const volati
 {
     scenario_session *session = sim_arena_take(sim_memory(t), sizeof *session);
     open_at(book, book->head);
+    book->parser->s->config.nodes = sim_nodes(t);
     session->book = book;
     session->run = lang_run_new(book->parser->s, t, stop, &session->outcome);
     session->run->is_head = true;

@@ -8,8 +8,10 @@
  *     scenario_session_end(session);
  *
  * A "book" is the head of a scenario, and each further text that a session has played with it.
- * Such a text is parsed only once, so a book that serves one session after another makes them
- * fast.  Further lines may not count events, measure, or give a name to nodes. */
+ * Each form of such a text is parsed only once, so a book that serves one session after another
+ * makes them fast.  Texts have the same form if they differ only in the command of a request in
+ * their first line.  Further lines may not count events, measure, or give a name to nodes, and
+ * only a request may have quotes. */
 #ifndef SCENARIOS_LANG_SESSION_H
 #define SCENARIOS_LANG_SESSION_H
 #include "scenarios/lang/scenario.h"
@@ -26,7 +28,8 @@ size_t scenario_book_steps_n(const scenario_book *book); /* that it has parsed *
 
 typedef struct scenario_session scenario_session;
 
-/* It lives in the cluster's memory.  `stop` is as for scenario_run(). */
+/* It lives in the cluster's memory.  The cluster may lack the last nodes of the head, if no line
+ * names them.  `stop` is as for scenario_run(). */
 scenario_session *scenario_session_new(scenario_book *book, sim *t, const volatile bool *stop);
 void scenario_session_free(scenario_session *session); /* before its cluster; NULL is fine */
 

@@ -7,8 +7,8 @@ c_tests_dep = declare_dependency(link_with: c_tests_lib, include_directories: ro
 
 # What libwavetank.a consists of, besides the joined simulator of a release build.
 library_objects = has_profile ? [] : [sim_lib.extract_all_objects(recursive: false)]
-foreach part : [scenario_lib, feature_lib, trace_hot_lib, trace_data_lib, trace_lib, run_lib, os_lib,
-    outside_lib, files_lib, c_tests_lib]
+foreach part : [lang_hot, scenario_lib, feature_lib, trace_hot_lib, trace_data_lib, trace_lib, run_lib,
+    os_lib, outside_lib, files_lib, c_tests_lib]
   library_objects += part.extract_all_objects(recursive: false)
 endforeach
 # Whether tools/install/prefix_names can keep the library's inner names apart from the user's.

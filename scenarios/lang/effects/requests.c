@@ -231,6 +231,8 @@ static sim_set former_leaders(const lang_run *r, const lang_args *a, sim_id aske
 
 void lang_watch_request(lang_run *r, uint64_t id)
 {
+    if (!r->watches_effects)
+        return;
     const lang_args *a = r->step->args;
     lang_watch w = {.effect = a->client ? &session_acceptance : &acceptance};
     sim_request_of(r->t, id, &w.request);

@@ -37,7 +37,8 @@ endif
 is_fast = get_option('buildtype') == 'release' and not has_sanitizers
 fast_options = is_fast ? ['optimization=3'] : []
 # tools/demo builds with -Og, which compiles twice as fast as -O2.  Only the simulator, the host, the
-# search, the writers of traces and the rules of safety get -O2, which makes them 1.6 times as fast.
+# search with its part of the interpreter, the writers of traces and the rules of safety get -O2,
+# which makes them 1.6 times as fast.
 # Any other level applies to all files.
 hot_options = []
 if '-DWAVETANK_OPTIMIZE_HOT_CODE' in get_option('c_args') and get_option('optimization') == 'g'
