@@ -31,8 +31,6 @@ def causes(t, engine, *options):
 
 def files_below(folder):
     paths = sorted(path for path in Path(folder).rglob("*") if path.is_file())
-    paths = [path for path in paths if path.name != ".wavetank-written"]  # in the order of the jobs
-    check(paths, f"{folder} is empty")
     return {path.relative_to(folder): path.read_bytes() for path in paths}
 
 

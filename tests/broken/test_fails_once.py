@@ -4,6 +4,7 @@ The library counts its chances to fail in a file.  A first run of the command le
 are, and each further one spends the failure on another of them.
 """
 
+import json
 import shutil
 from pathlib import Path
 
@@ -106,8 +107,9 @@ def test_a_second_attempt_at_a_shard_keeps_the_failure_of_the_first(t, builds):
 
     shutil.rmtree(t.path("shards/a"))
     record = Path(t.path("shards/b/shard-1-of-1.json"))
-    record.write_text(record.read_text().replace('"complete": true', '"complete": false'))
-    record.with_name(".wavetank-written").unlink()  # as if a CI job had restored only the record
+    unfinished = json.loads(record.read_text()) | {"complete": False}
+    del unfinished["file_checksum"]  # or it would count as edited
+    record.write_text(json.dumps(unfinished))
     t.wavetank(*shard, "shards/b").expect(
         1, out=["not repeatable", "3 judged to the end, 0 failed"]
     )

@@ -157,15 +157,14 @@ def test_each_placed_file_is_listed_once(t):
     assert len(listed) == len(set(listed))
 
 
-def test_a_page_of_others_is_moved_aside(t):
+def test_a_page_of_others_stays(t):
     write_two(t)
     t.write("project/index.rst", "Ours\n====\n")
     t.write("project/other.rst", "Also ours\n")
     t.write("project/wavetank.map", "* .\n")
-    make(t, "--into", "project", err=["old text as: o/replaced/index.rst.old",
-                                      "project/other.rst to project/other.rst.old"])
-    check(t.read("o/replaced/index.rst.old") == "Ours\n====\n", "it was replaced")
-    check(t.read("project/other.rst.old") == "Also ours\n", "it was replaced")
+    make(t, "--into", "project", code=2, err=["project/index.rst", "project/other.rst"])
+    check(t.read("project/index.rst") == "Ours\n====\n", "it was replaced")
+    check(t.read("project/other.rst") == "Also ours\n", "it was replaced")
 
 
 def test_a_page_opens_its_scenario_in_a_playground(t):

@@ -43,7 +43,7 @@ def test_etcd_passes_what_it_has_passed_before_and_leaves_the_same_bytes(t, engi
     for out, which in (("first", some), ("second", some), ("others", others)):
         t.wavetank("run", "--quiet", "--out", out, "--engine", engine, *which).expect(
             0, out="0 failed")
-    differ = subprocess.run(["diff", "-rqx", ".wavetank-written", t.path("first"), t.path("second")],
+    differ = subprocess.run(["diff", "-rq", t.path("first"), t.path("second")],
                             capture_output=True, text=True, check=False)
     check(differ.returncode == 0, differ.stdout)
 

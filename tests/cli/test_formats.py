@@ -22,7 +22,7 @@ CATALOGUE = os.path.join(ROOT, "scenarios/partitions")
 def written(t, option):
     t.wavetank("run", "-q", "--out", "o", f"--{option}", CATALOGUE).expect(0)
     for folder, _, files in os.walk(t.path(f"o/{option}")):
-        for name in sorted(files):
+        for name in sorted(x for x in files if not x.endswith(".checksum")):
             path = os.path.join(folder, name)
             with open(path, encoding="utf-8") as f:
                 yield os.path.relpath(path, t.path(f"o/{option}")), f.read()

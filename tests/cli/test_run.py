@@ -39,7 +39,7 @@ def test_a_passing_scenario_writes_its_trace_and_tables_when_asked(t):
     r = t.wavetank("run", "scenarios").expect(
         0, out=["passed", "elections/a", "1 passed, 0 failed"])
     check(r.err == "", r.err)
-    check(sorted(os.listdir(t.path("out"))) == [".gitignore", ".wavetank-written", "json", "metadata"], "more was written")
+    check(sorted(os.listdir(t.path("out"))) == [".gitignore", ".wavetank-lock", "json", "metadata"], "more was written")
     for name in ("json/elections/a.trace.jsonl", "metadata/elections/a.json"):
         check(t.exists("out/" + name), f"out/{name} is missing")
     trace = t.read("out/json/elections/a.trace.jsonl")

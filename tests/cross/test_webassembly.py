@@ -12,7 +12,10 @@ from harness import check_none
 
 
 def traces(folder):
-    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*.trace.jsonl")}
+    return {
+        path.relative_to(folder): re.sub(rb',"file_checksum":"\w+"', b"", path.read_bytes())
+        for path in folder.rglob("*.trace.jsonl")
+    }
 
 
 @pytest.mark.slow
@@ -22,8 +25,11 @@ def test_the_catalogue_has_the_same_traces(t):
     if not (wasm.exists() and shutil.which("node")):
         pytest.skip("it needs Node.js, and Wavetank as WebAssembly")
     t.wavetank("run", "--quiet", "--out", t.path("native"), "scenarios", cwd=ROOT).expect(0)
-    subprocess.run(["node", "tools/wavetank/page/catalogue.mjs", wasm, "scenarios", t.path("wasm")],
-                   cwd=ROOT, check=True)
+    subprocess.run(
+        ["node", "tools/wavetank/page/catalogue.mjs", wasm, "scenarios", t.path("wasm")],
+        cwd=ROOT,
+        check=True,
+    )
     native, web = (traces(Path(t.path(name))) for name in ("native", "wasm"))
     assert len(native) > 200
     check_none(name for name in native.keys() | web.keys() if native.get(name) != web.get(name))

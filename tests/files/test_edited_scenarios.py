@@ -23,7 +23,7 @@ SEARCHES = {
 EDITS = {
     "an appended line": lambda text: text + "settle\n",
     "an appended comment": lambda text: text + "# mine\n",
-    "a blank line": lambda text: text + "\n",
+    "a blank line": lambda text: "\n" + text,
     "a first comment": lambda text: "# mine\n" + text,
     "one character": lambda text: text.replace("cluster ", "cluster\t"),
     "only the last line": lambda text: text.splitlines(keepends=True)[-1],

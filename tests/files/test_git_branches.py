@@ -96,11 +96,36 @@ def test_a_conflict_in_a_list_is_resolved_by_the_next_run(t):
     commit(t)
     with pytest.raises(AssertionError, match=r"CONFLICT.*index\.rst"):
         git(t, "merge", "--no-edit", "other")
-    conflict = t.read("manual/raft/index.rst")
-    said = docs(t).expect(0, err="kept their old text as").err
-    assert "<<<<" not in t.read("manual/raft/index.rst")
-    (kept,) = [word for word in said.split() if word.startswith("out/replaced/raft/index.rst")]
-    assert t.read(kept) == conflict
+    assert not docs(t).expect(0).err
+    index = t.read("manual/raft/index.rst")
+    assert "<<<<" not in index and all(f"raft/{name}>" in index for name in "abc")
+
+
+def run_and_commit(t, name, nodes):
+    t.write(f"scenarios/{name}.scenario", f"cluster {nodes}\nelect n1\n")
+    formats = ["--svg", "--mermaid", "--csv", "--chrome", "--shiviz"]
+    assert not t.wavetank("run", *formats, "-o", "figures", "scenarios").expect(0).err
+    git(t, "add", "-A")
+    git(t, "commit", "--allow-empty", "-qm", name)
+
+
+@pytest.mark.slow
+def test_committed_folders_of_run_merge(t):
+    git(t, "init", "-qb", "main")
+    run_and_commit(t, "a", 1)
+    run_and_commit(t, "b", 1)
+    git(t, "checkout", "-qb", "other")
+    run_and_commit(t, "a", 2)
+    run_and_commit(t, "c", 1)
+    git(t, "checkout", "-q", "main")
+    run_and_commit(t, "b", 2)
+    run_and_commit(t, "d", 1)
+    git(t, "merge", "--no-edit", "other")
+    merged = committed(t)
+    run_and_commit(t, "a", 2)
+    assert committed(t) == merged
+    run_and_commit(t, "a", 3)
+    run_and_commit(t, "b", 3)
 
 
 @pytest.mark.slow
@@ -129,7 +154,7 @@ DAMAGE = {
         "missing  manual/raft/a.rst",
     ),
     "a missing picture": (lambda t: Path(t.path("manual/raft/a_1.svg")).unlink(), "a_1.svg"),
-    "an edited list": (lambda t: t.write("manual/raft/index.rst", "mine\n"), "index.rst"),
+    "an emptied list": (lambda t: t.write("manual/raft/index.rst", ""), "index.rst"),
     "a changed scenario": (
         lambda t: t.write("scenarios/a.scenario", script("new")),
         "stale    manual/raft/a.rst",
@@ -175,19 +200,10 @@ def test_only_unedited_pages_of_deleted_scenarios_are_removed(t):
     def gone():
         return {name for name in before if not t.exists(name)}
 
-    t.write("scenarios/cuts/broken.scenario", "clustr 3\n")
-    docs(t).expect(2)
     t.wavetank("docs", "scenarios/votes", "--into", "manual").expect(0)
     t.wavetank("docs", "scenarios/cuts/a.scenario", "--into", "manual").expect(0)
     assert not gone()
-    t.write("scenarios/cuts/broken.scenario", script("mended"))
-    docs(t).expect(0, err="manual/raft/cuts/shown.rst")
+    t.write("scenarios/cuts/broken.scenario", "clustr 3\n")
+    docs(t).expect(2, err="manual/raft/cuts/shown.rst")
     assert gone() == {"manual/raft/cuts/shown.rst"}
     assert t.exists("manual/raft/cuts/copy.rst")
-
-
-def test_a_trace_without_its_record_is_not_moved_aside_if_it_stays_the_same(t):
-    t.wavetank("run", "--svg", t.write("a.scenario", script("a"))).expect(0)
-    Path(t.path("out/.wavetank-written")).unlink()
-    assert not t.wavetank("run", "a.scenario").expect(0).err
-    assert not t.exists("out/json/a.trace.jsonl.old") and t.exists("out/svg/a_1.svg")

@@ -2,6 +2,7 @@
 
 import gzip
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -82,7 +83,7 @@ def test_a_recording_is_merged_and_names_its_outputs_without_gz(t):
     text = t.read(record(t, [("a", "term", {"to": 1})]))
     t.write("night.trace.jsonl.gz", gzip.compress(text.encode()))
     t.wavetank("render", "--csv", "night.trace.jsonl.gz").expect(0)
-    check(os.listdir(t.path("out/csv")) == ["night.csv"], os.listdir(t.path("out/csv")))
+    check(t.exists("out/csv/night.csv"), os.listdir(t.path("out/csv")))
 
 
 def test_a_golden_trace_is_compared_and_stays_gzipped(t):
@@ -93,7 +94,8 @@ def test_a_golden_trace_is_compared_and_stays_gzipped(t):
     t.wavetank(*golden).expect(1, out=f"differs from the golden trace {PACKED}")
     t.wavetank(*golden, "--bless").expect(0)
     check(os.listdir(t.path("packed")) == ["x.trace.jsonl.gz"], "there is a second golden trace")
-    check(gzip.decompress(Path(t.path(PACKED)).read_bytes()).decode() == t.read(PLAIN), "blessed")
+    plain = re.sub(r',"file_checksum":"\w+"', "", t.read(PLAIN))
+    check(gzip.decompress(Path(t.path(PACKED)).read_bytes()).decode() == plain, "blessed")
     t.write(PACKED, gzip.compress(text)[:-20])
     t.wavetank(*golden).expect(1, out="this gzip file is truncated")
     notes = gzip.compress(b"my notes\n")

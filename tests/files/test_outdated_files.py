@@ -15,7 +15,7 @@ def run(t, text, *options):
 
 
 def files(t):
-    return {str(path.relative_to(t.folder)) for path in Path(t.folder).glob("out/*/*")}
+    return {str(path.relative_to(t.folder)) for path in Path(t.folder).glob("out/*/[!.]*")}
 
 
 def named_in(result):

@@ -198,7 +198,7 @@ def test_a_picture_from_another_clone_is_replaced(t, option):
     t.wavetank("run", option, t.write("x.scenario", SHORT), "-o", "ours").expect(0)
     t.wavetank("render", option, t.write("x.scenario", SHORT + "crash n2\n"), "-o", "theirs")
     shutil.copytree(t.path("theirs"), t.path("ours"), dirs_exist_ok=True)
-    assert not t.exists("theirs/.wavetank-written")
+    assert not t.exists("theirs/.wavetank-lock")
     t.write("x.scenario", SHORT + "crash n3\n")
     assert not t.wavetank("run", option, "x.scenario", "-o", "ours").expect(0).err
 

@@ -3,6 +3,7 @@
 Scenarios have more rules; see test_edited_scenarios.py.
 """
 
+import json
 import os
 import select
 import shutil
@@ -16,7 +17,7 @@ from typing import NamedTuple
 import pytest
 from harness import check
 
-RECORD = ".wavetank-written"
+LOCK = ".wavetank-lock"
 HEADER = '{"format":"wavetank-trace/1",'
 SERVER = HEADER + '"node":"a","nodes":["a"]}\n{"at_us":5,"kind":"term","to":1}\n'
 LOG = (
@@ -151,7 +152,8 @@ def each_output(t, outputs=OUTPUTS):
         path.parent.mkdir(parents=True, exist_ok=True)
         yield output, path
         path.unlink()
-        hidden = [x for x in Path(t.folder).rglob(".*") if x.name not in (RECORD, ".gitignore")]
+        hidden = [x for x in Path(t.folder).rglob(".*") if x.name not in (LOCK, ".gitignore")]
+        hidden = [x for x in hidden if x.suffix != ".checksum"]
         check(not hidden, f"{output}: {hidden} is left")
 
 
@@ -162,6 +164,9 @@ def moved_aside(t):
 @pytest.mark.slow
 def test_an_unrecorded_file_is_moved_aside_once_and_an_edited_one_is_refused(t):
     for output, path in each_output(t, RECORDED):
+        if "--into" in output.command:
+            attempt(t, output).expect(0)  # in a manual it stays; see test_shared_manual.py
+            continue
         path.write_text("my notes\n")
         t.write(output.path + ".old", "older notes\n")
         attempt(t, output).expect(0, err=f"{output.path} to {output.path}.old.2")
@@ -170,7 +175,7 @@ def test_an_unrecorded_file_is_moved_aside_once_and_an_edited_one_is_refused(t):
         check(t.read(output.path + ".old") == "older notes\n", output)
         check(len(moved_aside(t)) == 2, f"{output}: {moved_aside(t)}")
 
-        edited = path.read_bytes() + b"\n"
+        edited = path.read_bytes() + b"my notes\n"
         path.write_bytes(edited)
         attempt(t, output).expect(2, err=[f"{output.path}, which was edited", "\n          = "])
         check(path.read_bytes() == edited, f"{output}: the edit is lost")
@@ -215,7 +220,7 @@ def test_a_named_file_is_replaced_and_not_recorded(t):
         path.write_text("an earlier result\n")
         attempt(t, output).expect(0)
         check(path.read_text("utf-8") != "an earlier result\n", f"{output}: it stays")
-        check(not moved_aside(t) and not t.exists(RECORD), output)
+        check(not moved_aside(t) and not list(path.parent.glob(".*.checksum")), output)
 
 
 @pytest.mark.slow
@@ -283,7 +288,7 @@ def test_a_link_stays_and_the_rules_apply_to_its_target(t):
         attempt(t, output).expect(0)
         check(path.is_symlink() and target.stat().st_size, f"{output}: not through the link")
         if output in RECORDED:
-            edited = target.read_bytes() + b"\n"
+            edited = target.read_bytes() + b"my notes\n"
             target.write_bytes(edited)
             attempt(t, output).expect(2, err="which was edited")
             check(target.read_bytes() == edited, f"{output}: the edit is lost")
@@ -354,7 +359,7 @@ def test_bless_replaces_only_golden_files(t, options, path):
 def test_a_refusal_costs_only_its_own_scenario(t):
     names = [t.write(f"{name}.scenario", "cluster 1\n") for name in "abc"]
     t.wavetank("run", "a.scenario").expect(0)
-    t.write("out/json/a.trace.jsonl", SERVER)
+    t.write("out/json/a.trace.jsonl", SERVER + t.read("out/json/a.trace.jsonl"))
     t.wavetank("run", "--jobs", "1", *names).expect(2, out="2 passed")
 
 
@@ -383,8 +388,8 @@ def test_the_default_folder_is_ignored_by_git_only_when_it_is_made(t):
     assert not list(Path(t.folder).rglob(".gitignore"))
 
 
-@pytest.mark.parametrize("name", ["two\nlines", "a b", "größer"])
-def test_the_record_has_any_name_and_moves_with_its_folder(t, name):
+@pytest.mark.parametrize("name", ["two\nlines", "a b", "größer", "x" * 243])
+def test_a_checksum_has_any_name_and_moves_with_its_folder(t, name):
     t.wavetank("run", "--csv", t.write(f"{name}.scenario", "cluster 1\n")).expect(0)
     shutil.copytree(t.path("out"), t.path("copy"))
     t.wavetank("run", f"{name}.scenario", "--seed", "2", "--out", t.path("copy/")).expect(0)
@@ -392,15 +397,34 @@ def test_the_record_has_any_name_and_moves_with_its_folder(t, name):
     assert not t.exists(f"copy/csv/{name}.csv")
 
 
-@pytest.mark.parametrize("damage", [lambda text: text[:-30], lambda text: "<<<<<<<\n" + text[90:]])
-def test_a_damaged_record_loses_nothing_and_heals(t, damage):
+def test_a_table_without_its_checksum_is_moved_aside_only_if_it_would_be_lost(t):
     command = ["run", "--csv", t.write("x.scenario", "cluster 1\nelect n1\n"), "--seed"]
     t.wavetank(*command, "1").expect(0)
-    t.write(f"out/{RECORD}", damage(t.read(f"out/{RECORD}")))
-    t.wavetank(*command, "2").expect(0)
-    before = moved_aside(t)
-    t.wavetank(*command, "3").expect(0)
-    assert moved_aside(t) == before
+    for seed, moved in (("1", []), ("2", ["out/csv/x.csv.old"])):
+        Path(t.path("out/csv/.x.csv.checksum")).unlink()
+        t.wavetank(*command, seed).expect(0)
+        assert moved_aside(t) == moved
+    t.wavetank(*command, "3").expect(0, not_err="moved aside")
+
+
+@pytest.mark.parametrize("path", ["json/x.trace.jsonl", "metadata/x.json", "chrome/x.json"])
+def test_json_carries_its_own_checksum(t, path):
+    command = ["run", "--chrome", t.write("x.scenario", "cluster 1\nelect n1\n")]
+    t.wavetank(*command).expect(0)
+    text = t.read("out/" + path)
+    last = json.loads(text.splitlines()[-1] if path.endswith("l") else text)
+    assert len(last["file_checksum"]) == 16
+    t.write("copy/" + path, text)
+    t.wavetank(*command, "--seed", "2", "-o", "copy").expect(0, not_err="moved aside")
+    t.write("copy/" + path, text.replace('"n1"', '"n9"', 1))
+    t.wavetank(*command, "-o", "copy").expect(2, err=f"copy/{path}, which was edited")
+
+
+def test_a_copy_of_a_trace_serves_as_a_golden_one(t):
+    t.wavetank("run", t.write("x.scenario", "cluster 1\nelect n1\n")).expect(0)
+    t.write("g/x.trace.jsonl", t.read("out/json/x.trace.jsonl"))
+    result = t.wavetank("run", "x.scenario", "--golden", "g", "--bless").expect(0)
+    assert "rewrote" not in result.out and not result.err
 
 
 def test_new_replaces_nothing(t):

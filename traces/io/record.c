@@ -400,6 +400,7 @@ bool trace_record_header(trace_reader *p, sim_json *line)
 bool trace_record_footer(trace_reader *p, sim_json *line)
 {
     trace_footer *f = &p->t->footer;
+    (void)trace_take(line, "file_checksum"); /* it is about the file, and not about the run */
     if (!read_object(p, line, trace_footer_rows, f))
         return false;
     f->result = trace_result_word(f->result);

@@ -1,7 +1,7 @@
 /* named_output.c - see named_output.h. */
 #include "tools/wavetank/cli/named_output.h"
 #include "tools/wavetank/io/output_path.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 
 #include <errno.h>
 #include <string.h>
@@ -76,5 +76,7 @@ int named_output_write(const char *path, sim_text *bytes)
     files_error error;
     if (output_path_kind_of(path) == OUTPUT_PATH_STDOUT)
         return print(bytes);
-    return output_write(FILES_NAMED, path, bytes, &error) ? CMD_OK : cmd_write_failed(&error);
+    return files_write(FILES_NAMED, path, bytes->at, bytes->len, &error)
+               ? CMD_OK
+               : cmd_write_failed(&error);
 }

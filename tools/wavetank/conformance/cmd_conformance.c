@@ -7,7 +7,7 @@
 #include "tools/wavetank/cli/results_asked.h"
 #include "tools/wavetank/conformance/conformance.h"
 #include "tools/wavetank/fuzz/time_budget.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include "tools/wavetank/load/bugs.h"
 #include "tools/wavetank/load/waivers.h"
 
@@ -144,7 +144,7 @@ static int write_page(const conformance *c, files_origin origin, const char *pat
     sim_text text = {0};
     files_error error;
     conformance_html(c, &text);
-    const bool written = output_write(origin, path, &text, &error);
+    const bool written = files_write(origin, path, text.at, text.len, &error);
     sim_text_free(&text);
     return written ? CMD_OK : cmd_write_failed(&error);
 }
@@ -164,7 +164,7 @@ static int check_outputs(const conformance *c, const cmd_args *args)
     files_join(&usual, c->out, "conformance.html");
     int code = named_output_check_file(args->value[HTML]);
     files_error error;
-    if (!args->value[HTML] && !output_may_write(files_below(c->out), usual.at, &error))
+    if (!args->value[HTML] && !files_may_write(files_below(c->out), usual.at, &error))
         code = cmd_write_failed(&error);
     cmd_worsen(&code, named_output_check_folder("conformance: -o", args->value[OUT], NULL));
     sim_text_free(&usual);

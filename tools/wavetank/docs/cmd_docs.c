@@ -8,9 +8,9 @@
 #include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/cli/named_output.h"
-#include "tools/wavetank/io/stamp.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include "tools/wavetank/load/given_engines.h"
+#include "tools/wavetank/docs/list_owner.h"
 #include "tools/wavetank/docs/markdown.h"
 #include "tools/wavetank/docs/pages.h"
 #include "tools/wavetank/load/shared_trace.h"
@@ -18,6 +18,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { OUT, FROM, INTO, MAP, CHECK, PLAYGROUND, FEATURES, QUIET, ENGINE };
 
@@ -59,6 +60,7 @@ typedef struct docs {
     load_list scenarios, stale;
     files_list traces;
     files_list places; /* of all pages, the shared ones too */
+    pages_list runs;   /* that have a page */
     sim_text before;   /* docs.made as it was */
     uint64_t program;  /* a hash of it */
     given_engines *engines;
@@ -266,7 +268,10 @@ static void print_verdict(const char *name, const run_result *r)
 
 static void remove_page(docs *d, const char *path)
 {
-    if (output_remove(d->pages.out, path))
+    const char *out = d->pages.out;
+    const bool is_unedited_list =
+        !owner_has_checksum(path) && list_owner(out, path, (list_lines){0}) == FILES_OURS;
+    if (is_unedited_list ? unlink(path) == 0 : files_remove(out, path))
         files_list_add(&d->removed, path);
 }
 
@@ -360,43 +365,50 @@ static void report_outdated(docs *d, const char *path, const char *place)
     d->outdated++;
 }
 
+static bool write_list(const char *out, const char *path, const sim_text *text, files_error *error)
+{
+    const files_owner owner = list_owner(out, path, (list_lines){.fresh = text->at});
+    return files_can_give_way(path, owner, error) &&
+           (owner != FILES_UNKNOWN || files_move_aside(path, error)) &&
+           files_write(FILES_CHECKED, path, text->at, text->len, error);
+}
+
 /* Only what differs is written, so that Sphinx builds nothing twice. */
 static bool write_shared(void *self, const char *place, const sim_text *page)
 {
     docs *d = self;
-    files_error error;
+    files_error error = {0};
     const char *out = d->pages.out;
     const bool is_list = pages_is_list(&d->pages, place);
-    sim_text path = {0}, bytes = sim_text_of(page->at);
+    sim_text path = {0}, text = sim_text_of(page->at);
     outputs_path(out, pages_rst.kind, place, pages_rst.ending, &path);
-    if (!is_list)
-        stamp_add(path.at, &bytes);
-    const bool same = output_is_current(path.at, &bytes);
-    sim_text_set(&bytes, page->at);
+    if (is_list)
+        list_put_mark(place, &text);
+    const bool same = is_list ? owner_has_text(path.at, &text) : files_is_current(path.at, &text);
     bool good = true;
     if (!same && d->check) {
         report_outdated(d, path.at, place);
     } else if (!same) {
-        good = is_list ? pages_write_list(out, out, path.at, page, &error)
-                       : output_write(files_below(out), path.at, &bytes, &error);
+        good = is_list ? write_list(out, path.at, &text, &error)
+                       : files_write(files_below(out), path.at, text.at, text.len, &error);
         d->written += good;
         if (!good)
             cmd_worsen(&d->code, cmd_write_failed(&error));
     }
     files_list_add(&d->places, place);
     sim_text_free(&path);
-    sim_text_free(&bytes);
-    return good && !cmd_interrupted;
+    sim_text_free(&text);
+    return (good || error.refused) && !cmd_interrupted;
 }
 
 static void make_shared(docs *d)
 {
-    pages_list list = {0};
-    for (size_t i = 0; i < d->n; i++)
-        if (!d->sources[i].is_left_out)
-            (void)pages_add(&d->pages, d->sources[i].place, &list);
-    (void)pages_shared(&d->pages, &list, write_shared, d);
-    pages_list_free(&list);
+    for (size_t i = 0; i < d->n; i++) {
+        const source *s = &d->sources[i];
+        if (!s->is_left_out)
+            (void)pages_add(&d->pages, s->place, s->scenario ? s->scenario->path.at : NULL, &d->runs);
+    }
+    (void)pages_shared(&d->pages, &d->runs, write_shared, d);
 }
 
 /* A page of what is not there any more goes: nothing leads to it. */
@@ -452,46 +464,28 @@ static size_t count_pages(const docs *d)
     return n;
 }
 
-/* Appends "elections/" for the folder scenarios/elections, and "" for the scenario root. */
-static void add_whole_folder(const char *given, files_list *folders)
-{
-    sim_text folder = load_locate(given);
-    sim_text example = {0};
-    load_name name;
-    files_join(&example, folder.at, "x.scenario");
-    if (files_is_folder(folder.at) &&
-        load_name_find(&name, example.at, folder.at, &(files_error){0})) {
-        name.short_name.at[name.short_name.len - strlen("x")] = '\0';
-        files_list_add(folders, name.short_name.at);
-        load_name_free(&name);
-    }
-    sim_text_free(&folder);
-    sim_text_free(&example);
-}
-
 static int place_pages(const docs *d, const cmd_args *args)
 {
-    files_list places = {0}, of_traces = {0}, whole_folders = {0};
-    for (size_t i = 0; i < d->places.n; i++) {
+    files_list places = {0}, folders = {0};
+    for (size_t i = 0; i < d->places.n; i++)
         if (i >= d->n || !d->sources[i].is_left_out)
             files_list_add(&places, d->places.at[i]);
-        if (i < d->n && d->sources[i].trace)
-            files_list_add(&of_traces, d->places.at[i]);
+    for (int i = 0; i < args->rest_n; i++) {
+        sim_text folder = load_locate(args->rest[i]);
+        if (files_is_folder(folder.at))
+            files_list_add(&folders, folder.at);
+        sim_text_free(&folder);
     }
-    const bool has_read_all = d->code != CMD_USAGE && d->code != CMD_SYSTEM;
-    for (int i = 0; has_read_all && i < args->rest_n; i++)
-        add_whole_folder(args->rest[i], &whole_folders);
     const int code = pages_place(&(pages_placement){.pages = &d->pages,
                                                     .into = args->value[INTO],
                                                     .map = args->value[MAP],
                                                     .places = &places,
-                                                    .of_traces = &of_traces,
-                                                    .whole_folders = &whole_folders,
+                                                    .runs = &d->runs,
+                                                    .folders = &folders,
                                                     .only_compares = d->is_trial,
                                                     .quiet = d->quiet});
     files_list_free(&places);
-    files_list_free(&of_traces);
-    files_list_free(&whole_folders);
+    files_list_free(&folders);
     return code;
 }
 
@@ -592,6 +586,7 @@ static void docs_free(docs *d)
     load_list_free(&d->scenarios);
     files_list_free(&d->traces);
     files_list_free(&d->places);
+    pages_list_free(&d->runs);
     sim_text_free(&d->before);
     if (d->features)
         feature_registry_free(d->features);
@@ -635,7 +630,6 @@ static int generate(const cmd_args *args, const char *out, given_engines *engine
         make_pages(&d);
     if (args->value[INTO] && d.n && !cmd_interrupted)
         cmd_worsen(&d.code, place_pages(&d, args));
-    pages_print_kept();
     if (cmd_interrupted)
         cmd_worsen(&d.code, CMD_INTERRUPTED);
     docs_free(&d);

@@ -15,13 +15,17 @@
 #ifndef TOOLS_PAGES_PAGES_H
 #define TOOLS_PAGES_PAGES_H
 #include "features/feature.h"
+#include "tools/wavetank/docs/page_map.h"
 #include "tools/wavetank/run/outputs.h"
+
+#include <jansson.h>
 
 typedef struct pages {
     const char *out;                  /* pictures stand in OUT/svg */
     const feature_registry *features; /* or NULL */
     const char *playground;           /* the address of a playground; or NULL */
     const char *place;                /* of the page that is next; NULL: as its trace says */
+    const page_map *map;              /* of the manual for which lists are made; or NULL */
 } pages;
 
 /* OUT/rst/NAME.rst.  What it needs besides the trace is what pages_use() was given. */
@@ -40,7 +44,9 @@ bool pages_is_whole(const pages *p, const char *place);
 
 typedef struct pages_run { /* what the metadata of one run say */
     const char *name;      /* also its place */
-    void *metadata;        /* json_t */
+    json_t *metadata;
+    const char *scenario;  /* its path; NULL for a stored trace */
+    bool has_picture;      /* logs/NAME.svg */
 } pages_run;
 
 typedef struct pages_list {
@@ -48,9 +54,14 @@ typedef struct pages_list {
     size_t n, capacity;
 } pages_list;
 
-/* Adds a run by OUT/metadata/NAME.json.  False when that is not there. */
-bool pages_add(const pages *p, const char *name, pages_list *list);
+/* Adds a run by OUT/metadata/NAME.json, and the file of its scenario.  False when that is not there. */
+bool pages_add(const pages *p, const char *name, const char *file, pages_list *list);
 void pages_list_free(pages_list *list);
+/* All that the lists need of a run's metadata, with the summaries of its features. */
+json_t *pages_entry(const pages *p, const pages_run *run);
+/* Append lines that lists have: one that describes a run, and the title of FOLDER/index. */
+void pages_put_description(const json_t *metadata, sim_text *out);
+void pages_put_folder_heading(const char *place, sim_text *out);
 
 /* Calls write with each shared page: index, an overview for each folder, features, matrix,
  * legend.  Stops when it returns false. */
@@ -62,30 +73,14 @@ bool pages_is_shared(const pages *p, const char *place);
 /* Whether it is a shared page that lists scenarios. */
 bool pages_is_list(const pages *p, const char *place);
 
-/* ---- pages that list scenarios (list_files.c) ---------------------------------------------
- *
- * Two branches would conflict in the line of a stamp (stamp.h), so such a page has none.  Nothing
- * then tells whether it was edited.  It is replaced in any case, and its old bytes are kept as
- * OUT/replaced/NAME.old, unless a record knows them.  `path` begins with `folder`. */
-
-/* Names the copies on standard error. */
-void pages_print_kept(void);
-/* Only the pages in OUT itself are recorded. */
-[[nodiscard]] bool pages_write_list(const char *out, const char *folder, const char *path,
-                                    const sim_text *page, files_error *error);
-[[nodiscard]] bool pages_remove_list(const char *out, const char *folder, const char *path,
-                                     files_error *error);
-
 /* ---- elsewhere (place.c) ---------------------------------------------------------------- */
 
 typedef struct pages_placement {
     const pages *pages;
     const char *into, *map;     /* map: NULL for wavetank.map there */
     const files_list *places;   /* of all pages */
-    const files_list *of_traces; /* those of them that show a stored trace */
-    /* "elections/" if the command was given that folder, and has read all its scenarios.  Any
-     * other page with such a place shows a scenario that is gone. */
-    const files_list *whole_folders;
+    const pages_list *runs;
+    const files_list *folders;  /* of scenarios, that the command was given */
     bool only_compares, quiet;
 } pages_placement;
 

@@ -7,7 +7,6 @@
 
 #define IMAGE ".. image:: "
 #define LINK  ":doc:`"
-#define MARK  "\n.. wavetank's page: "
 
 /* Links and pictures are written from a page to the top and down again. */
 static const char *from_top(const char *path)
@@ -17,15 +16,21 @@ static const char *from_top(const char *path)
     return path;
 }
 
+sim_text placed_page_picture_name(const char *picture)
+{
+    sim_text name =
+        sim_text_of(picture + (sim_starts_with(picture, "svg/") ? strlen("svg/") : 0));
+    for (char *slash = name.at; (slash = strchr(slash, '/'));)
+        *slash = '-';
+    return name;
+}
+
 static void put_picture(placed_page *page, const char *markup, size_t len)
 {
     sim_text file = sim_text_of("");
     rst_path_read(&file, markup, len);
     const char *picture = from_top(file.at);
-    sim_text name =
-        sim_text_of(picture + (sim_starts_with(picture, "svg/") ? strlen("svg/") : 0));
-    for (char *slash = name.at; (slash = strchr(slash, '/'));)
-        *slash = '-';
+    sim_text name = placed_page_picture_name(picture);
     files_list_add(&page->pictures, picture);
     files_list_add(&page->names, name.at);
     sim_text_put(&page->text, IMAGE);
@@ -36,7 +41,7 @@ static void put_picture(placed_page *page, const char *markup, size_t len)
 
 /* ":doc:`text <target>`", of which `link` is the start.  Returns what follows. */
 static const char *put_link(placed_page *page, const char *link, const char *to,
-                            const page_map *map, const files_list *places)
+                            placed_page_finder *find, const void *self)
 {
     sim_text text = {0};
     sim_text target = {0};
@@ -49,19 +54,20 @@ static const char *put_link(placed_page *page, const char *link, const char *to,
     const size_t len = strcspn(at, ">");
     rst_path_read(&target, at + 1, len - 1);
     text.at[--text.len] = '\0'; /* the blank before < */
-    const char *linked = from_top(target.at);
-    if (files_list_has(places, linked) && page_map_find(map, linked, &place))
+    if (find(self, from_top(target.at), &place)) {
         rst_link(&page->text, to, place.at, text.at);
-    else
+    } else {
         rst_line(&page->text, text.at);
+        page->has_lost_links = true;
+    }
     sim_text_free(&text);
     sim_text_free(&target);
     sim_text_free(&place);
     return at + len + strlen(">`");
 }
 
-placed_page placed_page_make(const char *source, const char *to, const page_map *map,
-                             const files_list *places)
+placed_page placed_page_make(const char *source, const char *to, placed_page_finder *find,
+                             const void *self)
 {
     placed_page page = {.text = sim_text_of("")};
     for (const char *at = source; *at && !sim_starts_with(at, PAGES_NAVIGATION);) {
@@ -70,7 +76,7 @@ placed_page placed_page_make(const char *source, const char *to, const page_map 
             put_picture(&page, at + strlen(IMAGE), line - strlen(IMAGE));
             at += line;
         } else if (sim_starts_with(at, LINK)) {
-            at = put_link(&page, at, to, map, places);
+            at = put_link(&page, at, to, find, self);
         } else {
             sim_text_char(&page.text, *at++);
         }
@@ -84,21 +90,6 @@ void placed_page_free(placed_page *page)
     sim_text_free(&page->text);
     files_list_free(&page->pictures);
     files_list_free(&page->names);
-}
-
-void placed_page_mark(const char *place, sim_text *text)
-{
-    sim_text_put(text, MARK);
-    rst_option_value(text, place);
-    rst_tidy(text);
-}
-
-bool placed_page_place(const char *text, sim_text *place)
-{
-    const char *mark = strstr(text, MARK);
-    if (mark)
-        sim_text_add(place, mark + strlen(MARK), strcspn(mark + strlen(MARK), "\r\n"));
-    return mark != NULL;
 }
 
 void placed_page_pictures(const char *text, files_list *names)

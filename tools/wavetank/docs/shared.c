@@ -31,16 +31,19 @@ static void add_outage(const pages *p, const char *name, json_t *metadata)
     sim_text_free(&page);
 }
 
-bool pages_add(const pages *p, const char *name, pages_list *list)
+bool pages_add(const pages *p, const char *name, const char *file, pages_list *list)
 {
     sim_text path = {0};
     outputs_path(p->out, formats[FORMAT_METADATA].kind, name, formats[FORMAT_METADATA].ending, &path);
     json_t *metadata = json_load_file(path.at, 0, NULL);
+    /* The strip of logs stays legible when it is small, which a sequence diagram does not. */
+    outputs_path(p->out, "logs", name, ".svg", &path);
+    const bool has_picture = files_exists(path.at);
     sim_text_free(&path);
     if (!metadata)
         return false;
     add_outage(p, name, metadata);
-    SIM_LIST_ADD(list, (pages_run){name, metadata});
+    SIM_LIST_ADD(list, (pages_run){name, metadata, file, has_picture});
     return true;
 }
 
@@ -68,10 +71,46 @@ static bool names(const json_t *object, const char *key, const char *name)
 {
     const json_t *list = json_object_get(object, key);
     for (size_t i = 0; i < json_array_size(list); i++) {
-        if (strcmp(json_string_value(json_array_get(list, i)), name) == 0)
+        if (sim_equals(json_string_value(json_array_get(list, i)), name))
             return true;
     }
     return false;
+}
+
+static json_t *copy_filled(const json_t *object)
+{
+    static const char *const keys[] = {"title", "result", "outage", "about", "tests", "uses"};
+    json_t *copy = json_object();
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        json_t *value = json_object_get(object, keys[i]);
+        if (json_string_length(value) || json_array_size(value))
+            json_object_set(copy, keys[i], value);
+    }
+    return copy;
+}
+
+json_t *pages_entry(const pages *p, const pages_run *run)
+{
+    json_t *entry = copy_filled(run->metadata), *sections = json_array(), *summaries = json_object();
+    const json_t *all = json_object_get(run->metadata, "sections");
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        json_t *section = copy_filled(json_array_get(all, i));
+        if (json_object_get(section, "tests") || json_object_get(section, "uses"))
+            json_array_append(sections, section);
+        json_decref(section);
+    }
+    uint32_t n = 0;
+    const feature *features = p->features ? feature_list(p->features, &n) : NULL;
+    for (uint32_t i = 0; i < n; i++)
+        if (names(entry, "tests", features[i].name) || names(entry, "uses", features[i].name))
+            json_object_set_new(summaries, features[i].name, json_string(features[i].summary));
+    if (json_array_size(sections)) {
+        json_object_set(entry, "sections", sections);
+        json_object_set(entry, "features", summaries);
+    }
+    json_decref(sections);
+    json_decref(summaries);
+    return entry;
 }
 
 typedef struct maker {
@@ -129,23 +168,12 @@ static size_t folder_end(const pages_list *list, size_t from)
     return end;
 }
 
-/* The strip of logs stays legible when it is small, which a sequence diagram does not. */
-static bool find_picture(const maker *m, const pages_run *r, sim_text *file)
-{
-    sim_text path = {0};
-    sim_text_format(file, "logs/%s.svg", r->name);
-    files_join(&path, m->p->out, file->at);
-    const bool found = files_exists(path.at);
-    sim_text_free(&path);
-    return found;
-}
-
 /* A row begins with a small picture; a click on it shows it whole. */
 static void put_picture(maker *m, const pages_run *r)
 {
-    sim_text file = {0};
+    sim_text file = sim_text_formatted("logs/%s.svg", r->name);
     sim_text_put(&m->out, "   * - ");
-    if (find_picture(m, r, &file)) {
+    if (r->has_picture) {
         sim_text_put(&m->out, ".. image:: ../");
         rst_path(&m->out, m->place, file.at);
         sim_text_put(&m->out, "\n          :width: 220px\n          :alt: ");
@@ -160,18 +188,25 @@ static void put_result(maker *m, const pages_run *r)
 {
     const char *result = text_of(r->metadata, "result"), *outage = text_of(r->metadata, "outage");
     rst_link(&m->out, m->place, r->name, title_of(r));
-    sim_text_format(&m->out, strcmp(result, "passed") == 0 ? " (%s)" : " **(%s)**", result);
+    if (*result) /* a page of 0.16.0 does not tell it */
+        sim_text_format(&m->out, strcmp(result, "passed") == 0 ? " (%s)" : " **(%s)**", result);
     if (*outage)
         sim_text_format(&m->out, ", outage %s", outage);
+}
+
+void pages_put_description(const json_t *metadata, sim_text *out)
+{
+    sim_text_put(out, "       ");
+    (void)rst_first_sentence(out, text_of(metadata, "about"));
+    sim_text_put(out, "\n\n");
 }
 
 static void put_run(maker *m, const pages_run *r)
 {
     put_picture(m, r);
     put_result(m, r);
-    sim_text_put(&m->out, "\n\n       ");
-    (void)rst_first_sentence(&m->out, text_of(r->metadata, "about"));
     sim_text_put(&m->out, "\n\n");
+    pages_put_description(r->metadata, &m->out);
 }
 
 static void put_runs(maker *m, size_t from, size_t end)
@@ -190,14 +225,39 @@ static void put_folder_name(sim_text *out, const char *name)
         out->at[0] = (char)(out->at[0] - 'a' + 'A');
 }
 
-static bool write_folder(maker *m, size_t from, size_t end)
+void pages_put_folder_heading(const char *place, sim_text *out)
+{
+    sim_text title = sim_text_of("");
+    put_folder_name(&title, place);
+    rst_heading(out, title.at, '=');
+    sim_text_free(&title);
+}
+
+/* A map may send several folders to the same one, which then has one index for all. */
+static bool has_index(const maker *m, const char *name, const char *index)
+{
+    sim_text place = sim_text_formatted("%.*s/index", (int)folder_len(name), name);
+    sim_text one = {0}, other = {0};
+    const bool is_same = strcmp(place.at, index) == 0 ||
+                         (m->p->map && folder_len(name) && page_map_find(m->p->map, place.at, &one) &&
+                          page_map_find(m->p->map, index, &other) && strcmp(one.at, other.at) == 0);
+    sim_text_free(&place);
+    sim_text_free(&one);
+    sim_text_free(&other);
+    return is_same;
+}
+
+static bool write_folder(maker *m, size_t from)
 {
     const char *name = m->list->at[from].name;
     sim_text place = {0}, title = {0};
     sim_text_format(&place, "%.*s/index", (int)folder_len(name), name);
     put_folder_name(&title, name);
     begin(m, place.at, title.at);
-    put_runs(m, from, end);
+    sim_text_put(&m->out, OVERVIEW);
+    for (size_t i = from; i < m->list->n; i++)
+        if (has_index(m, m->list->at[i].name, place.at))
+            put_run(m, &m->list->at[i]);
     const bool good = finish(m);
     sim_text_free(&place);
     sim_text_free(&title);
@@ -263,7 +323,7 @@ static bool write_index(maker *m)
     put_navigation(m);
     bool good = finish(m);
     for (size_t i = loose; good && i < list->n; i = folder_end(list, i))
-        good = write_folder(m, i, folder_end(list, i));
+        good = write_folder(m, i);
     return good;
 }
 

@@ -2,7 +2,7 @@
 #include "tools/wavetank/io/plantuml.h"
 #include "sim/base/memory.h"
 #include "sim/os/run.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -167,7 +167,7 @@ static int keep_pictures(const char *out, const files_list *texts, const files_l
                         files_disk_is_full(texts->at[i]) ? strerror(ENOSPC)
                                                          : "what it said stands above");
             code = CMD_SYSTEM;
-        } else if (output_write(files_below(out), svg.at, &bytes, &error)) {
+        } else if (files_write(files_below(out), svg.at, bytes.at, bytes.len, &error)) {
             files_list_add(written, svg.at);
         } else {
             code = cmd_write_failed(&error);

@@ -1,7 +1,7 @@
 /* png.c - see png.h. */
 #include "tools/wavetank/io/png.h"
 #include "sim/os/run.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include <string.h>
 #include <unistd.h>
 
@@ -53,7 +53,7 @@ static int keep(files_origin origin, const char *png, bool all_succeeded, files_
     unlink(scratch.at);
     int code = CMD_OK;
     if (drawn && (has_last || all_succeeded)) {
-        if (output_write(origin, png, &bytes, &error))
+        if (files_write(origin, png, bytes.at, bytes.len, &error))
             files_list_add(written, png);
         else
             code = cmd_write_failed(&error);

@@ -1,7 +1,7 @@
 /* unfinished.c - see unfinished.h. */
 #include "tools/wavetank/io/unfinished.h"
 #include "sim/os/os.h"
-#include "tools/wavetank/io/record.h"
+#include "tools/wavetank/io/owner.h"
 
 #include <assert.h>
 #include <limits.h>
@@ -15,10 +15,9 @@ enum { SHARED_SLOTS = 128 }; /* a worker that finds none free keeps its slot to 
 typedef struct slot {
     _Atomic pid_t writer; /* 0: the slot is free */
     atomic_bool complete; /* `temporary` is valid */
-    atomic_bool keeps;    /* so are the three values below `temporary` */
+    atomic_bool keeps;    /* so are the two paths below `temporary` */
     char temporary[PATH_MAX];
-    char target[PATH_MAX], record_path[PATH_MAX];
-    uint64_t line_offset; /* of the target, in that record */
+    char target[PATH_MAX], note[PATH_MAX];
 } slot;
 
 static slot private_slot, *shared;
@@ -29,9 +28,12 @@ static void abandon(slot *r)
 {
     if (!r->complete)
         return;
-    const uint64_t checksum = r->keeps ? record_checksum(r->temporary) : 0;
-    const bool is_known = checksum && record_renew(r->record_path, r->line_offset, checksum);
-    if (!is_known || rename(r->temporary, r->target) != 0)
+    const uint64_t content = r->keeps ? owner_content_of_file(r->temporary) : 0;
+    const int note = content ? owner_note_begin(r->note, content) : -1;
+    const bool is_in_place = note >= 0 && rename(r->temporary, r->target) == 0;
+    if (note >= 0)
+        owner_note_end(note, content, is_in_place);
+    if (!is_in_place)
         unlink(r->temporary);
 }
 
@@ -53,7 +55,7 @@ void unfinished_abandon(void)
     if (self != parent || !shared)
         return;
     /* The workers would end with this process anyway.  They end first, so that none adds to a
-     * file after its checksum is taken, or holds the lock of a record. */
+     * file after its checksum is taken, or holds the lock of a note. */
     for (size_t i = 0; i < SHARED_SLOTS; i++) {
         const pid_t worker = shared[i].writer;
         if (worker > 0 && worker != self && kill(worker, SIGKILL) == 0)
@@ -146,16 +148,14 @@ void unfinished_begin(const char *temporary)
     current = r;
 }
 
-void unfinished_keep(const char *target, const char *folder, uint64_t line_offset)
+void unfinished_keep(const char *target, const char *path)
 {
     slot *r = current;
     assert(r && r->writer == getpid());
-    sim_text path = {0};
-    files_join(&path, folder, RECORD_NAME);
-    (void)snprintf(r->record_path, sizeof r->record_path, "%s", path.at);
-    sim_text_free(&path);
+    sim_text note = owner_note_path(path);
+    (void)snprintf(r->note, sizeof r->note, "%s", note.at);
+    sim_text_free(&note);
     (void)snprintf(r->target, sizeof r->target, "%s", target);
-    r->line_offset = line_offset;
     r->keeps = true;
 }
 

@@ -6,7 +6,6 @@
 #define TOOLS_IO_UNFINISHED_H
 #include <signal.h>
 #include <stdbool.h>
-#include <stdint.h>
 #include <sys/types.h>
 
 /* Call it before starting workers that write files. */
@@ -24,9 +23,8 @@ void unfinished_block_signals(sigset_t *before);
 /* ---- for write.c ------------------------------------------------------------------------- */
 
 void unfinished_begin(const char *temporary);
-/* From now on a part of the file is of use.  It belongs at `target`, whose line is at that
- * offset in the record of the folder (record.h). */
-void unfinished_keep(const char *target, const char *folder, uint64_t line_offset);
+/* From now on a part of the file is of use.  It belongs at `target`, to which `path` leads. */
+void unfinished_keep(const char *target, const char *path);
 void unfinished_end(void);
 
 #endif

@@ -1,19 +1,14 @@
 /* write.c - checks what is at a path, and replaces it atomically (see write.h). */
 #include "tools/wavetank/io/write.h"
-#include "sim/base/hash.h"
 #include "sim/os/os.h"
-#include "tools/wavetank/io/record.h"
 #include "tools/wavetank/io/unfinished.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 enum {
@@ -27,37 +22,7 @@ enum {
 
 static size_t folder_len(const char *path)
 {
-    const char *slash = strrchr(path, '/');
-    return slash ? (size_t)(slash - path) + 1 : 0;
-}
-
-/* The folder is new, so nothing is in the way.  It serves its purpose without this file too. */
-static void ignore_in_git(void)
-{
-    FILE *file = fopen(FILES_OUT "/.gitignore", "wx");
-    if (file) {
-        (void)fputs("*\n", file);
-        (void)fclose(file);
-    }
-}
-
-bool files_make_folder_of(const char *path, files_error *error)
-{
-    sim_text folder = {0};
-    bool good = true;
-    for (const char *end = path; good && *end && (end = strchr(end + 1, '/'));) {
-        sim_text_clear(&folder);
-        sim_text_add(&folder, path, (size_t)(end - path));
-        if (mkdir(folder.at, PERMISSIONS) == 0) {
-            if (strcmp(folder.at, FILES_OUT) == 0)
-                ignore_in_git();
-        } else if (errno != EEXIST || !files_is_folder(folder.at)) {
-            errno = errno == EEXIST ? ENOTDIR : errno;
-            good = files_fail(error, "make the folder", folder.at);
-        }
-    }
-    sim_text_free(&folder);
-    return good;
+    return (size_t)(sim_file_name(path) - path);
 }
 
 /* Process IDs repeat on machines that share a folder, hence the attempt. */
@@ -66,31 +31,6 @@ static void name_temporary(const char *target, unsigned attempt, sim_text *out)
     sim_text_clear(out);
     sim_text_add(out, target, folder_len(target));
     sim_text_format(out, ".wavetank-%ld-%u.tmp", (long)getpid(), attempt);
-}
-
-const char *files_scratch_prefix(void)
-{
-    static char prefix[64];
-    struct timespec now;
-    if (!*prefix && clock_gettime(CLOCK_REALTIME, &now) == 0)
-        (void)snprintf(prefix, sizeof prefix, ".wavetank-%ld-%lx-", (long)getpid(),
-                       (unsigned long)now.tv_nsec);
-    return prefix;
-}
-
-void files_scratch_path(const char *path, sim_text *out)
-{
-    enum { KEPT_BYTES_MAX = 160 }; /* with prefix and hash, well below a name's limit of 255 */
-    const char *name = path + folder_len(path);
-    const size_t len = strlen(name);
-    sim_text_add(out, path, folder_len(path));
-    sim_text_put(out, files_scratch_prefix());
-    if (len >
-        KEPT_BYTES_MAX) { /* its end stays, because the other program may need the ending */
-        sim_text_hex16(out, sim_hash_bytes(0, name, len));
-        name += sim_text_boundary(name, len, len - KEPT_BYTES_MAX);
-    }
-    sim_text_put(out, name);
 }
 
 /* ---- what is there ----------------------------------------------------------------------- */
@@ -133,13 +73,7 @@ bool files_is_stream(const char *path)
     return is_special && !files_is_folder(path);
 }
 
-static bool has_bytes(const char *path)
-{
-    struct stat status;
-    return stat(path, &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0;
-}
-
-/* ---- whose it is ------------------------------------------------------------------------- */
+/* ---- making room ------------------------------------------------------------------------- */
 
 files_origin files_below(const char *folder)
 {
@@ -149,33 +83,6 @@ files_origin files_below(const char *folder)
 files_origin files_named_or_below(const char *named, const char *folder)
 {
     return named ? FILES_NAMED : files_below(folder);
-}
-
-typedef struct occupant { /* of a path */
-    files_owner owner;
-    uint64_t checksum; /* 0 without bytes */
-    record_line line;
-} occupant;
-
-/* It needs the record's lock.  `known` may be NULL. */
-static occupant find_occupant(const char *path, const files_checksum *known)
-{
-    occupant found = {.owner = FILES_NO_BYTES, .line = record_find(path)};
-    struct stat status;
-    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || status.st_size == 0)
-        return found;
-    const bool is_known = known && known->value && files_is_unchanged(&known->status, &status);
-    found.checksum = is_known ? known->value : record_checksum(path);
-    if (!found.checksum)
-        found.owner = FILES_UNREADABLE;
-    else if (found.checksum == found.line.checksum || found.checksum == found.line.earlier)
-        found.owner = FILES_OURS;
-    else if (!found.line.checksum)
-        found.owner = FILES_UNKNOWN;
-    else
-        found.owner =
-            record_checksum_with_lf(path) == found.line.checksum ? FILES_OURS : FILES_EDITED;
-    return found;
 }
 
 bool files_can_give_way(const char *path, files_owner owner, files_error *error)
@@ -196,15 +103,6 @@ static bool is_no_folder(const char *path, files_error *error)
         return true;
     errno = EISDIR;
     return files_fail(error, "write", path);
-}
-
-files_owner files_recorded_owner(const char *folder, const char *path)
-{
-    if (!record_lock(folder, /*creates=*/false))
-        return has_bytes(path) ? FILES_UNKNOWN : FILES_NO_BYTES;
-    const files_owner owner = find_occupant(path, NULL).owner;
-    record_unlock();
-    return owner;
 }
 
 /* access() alone would let root write any file. */
@@ -228,46 +126,33 @@ bool files_may_write(files_origin origin, const char *path, files_error *error)
     if (origin.is_named)
         return is_writable(path, error);
     return !origin.folder ||
-           files_can_give_way(path, files_recorded_owner(origin.folder, path), error);
-}
-
-/* No program takes a file with this ending for a trace or a page.  An empty file reserves the
- * name, so that two commands cannot choose the same one. */
-static bool move_aside(const char *path, sim_text *aside, files_error *error)
-{
-    sim_text_format(aside, "%s.old", path);
-    int fd = -1;
-    for (unsigned number = 2;
-         (fd = open(aside->at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666)) < 0 &&
-         errno == EEXIST;
-         number++) {
-        sim_text_clear(aside);
-        sim_text_format(aside, "%s.old.%u", path, number);
-    }
-    if (fd >= 0 && close(fd) == 0 && rename(path, aside->at) == 0)
-        return true;
-    files_fail(error, "move aside", path);
-    if (fd >= 0)
-        unlink(aside->at);
-    sim_text_free(aside);
-    return false;
+           files_can_give_way(path, owner_ask(origin.folder, path).owner, error);
 }
 
 static sim_text moved; /* "a to a.old, b to b.old" */
 
-static void note_move(const char *path, const char *aside)
-{
-    sim_text_format(&moved, "%s%s to %s", moved.len ? ", " : "", path, aside);
-}
-
+/* No program takes a file with this ending for a trace or a page.  An empty file reserves the
+ * name, so that two commands cannot choose the same one. */
 bool files_move_aside(const char *path, files_error *error)
 {
-    sim_text aside = {0};
-    const bool good = move_aside(path, &aside, error);
-    if (good)
-        note_move(path, aside.at);
+    sim_text aside = sim_text_formatted("%s.old", path);
+    int fd = -1;
+    for (unsigned number = 2;
+         (fd = open(aside.at, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666)) < 0 &&
+         errno == EEXIST;
+         number++) {
+        sim_text_clear(&aside);
+        sim_text_format(&aside, "%s.old.%u", path, number);
+    }
+    const bool is_moved = fd >= 0 && close(fd) == 0 && rename(path, aside.at) == 0;
+    if (is_moved)
+        sim_text_format(&moved, "%s%s to %s", moved.len ? ", " : "", path, aside.at);
+    else
+        files_fail(error, "move aside", path);
+    if (!is_moved && fd >= 0)
+        unlink(aside.at);
     sim_text_free(&aside);
-    return good;
+    return is_moved;
 }
 
 void files_say_moved(sim_text *out)
@@ -280,33 +165,27 @@ void files_say_moved(sim_text *out)
 
 /* ---- removing ---------------------------------------------------------------------------- */
 
-void files_remove_needless_record(const char *folder, files_needs_record *needs,
-                                  const void *self)
+static void remove_note(const char *path)
 {
-    if (!record_lock(folder, /*creates=*/false))
-        return;
-    files_list paths = {0};
-    record_list(&paths);
-    bool is_needed = false;
-    for (size_t i = 0; i < paths.n && !is_needed; i++)
-        is_needed = has_bytes(paths.at[i]) && needs(self, paths.at[i]);
-    if (!is_needed)
-        (void)files_delete(folder, RECORD_NAME, &(files_error){0}); /* it does no harm either */
-    record_unlock();
-    files_list_free(&paths);
+    sim_text note = owner_note_path(path);
+    (void)unlink(note.at); /* most files have none */
+    sim_text_free(&note);
+}
+
+bool files_is_removable(const char *folder, const char *path)
+{
+    struct stat status;
+    if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode))
+        return false;
+    const owner_answer answer = owner_ask(folder, path);
+    return answer.owner == FILES_OURS && !answer.is_copy;
 }
 
 bool files_remove(const char *folder, const char *path)
 {
-    struct stat status;
-    if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) ||
-        !record_lock(folder, /*creates=*/false))
-        return false;
-    const occupant old = find_occupant(path, NULL);
-    const bool is_gone = old.owner == FILES_OURS && unlink(path) == 0;
-    if (is_gone) /* a line that stays does no harm while its file is missing */
-        (void)record_store(path, &(record_line){.offset = old.line.offset});
-    record_unlock();
+    const bool is_gone = files_is_removable(folder, path) && unlink(path) == 0;
+    if (is_gone)
+        remove_note(path);
     return is_gone;
 }
 
@@ -327,15 +206,30 @@ bool files_delete(const char *folder, const char *relative, files_error *error)
 
 /* ---- parallel commands ------------------------------------------------------------------- */
 
+static int held = -1; /* the empty file in which each run has a byte to lock */
+
+/* These locks end with their process, and a forked worker does not inherit them.  Without
+ * locks, commands that write different runs still work. */
 void files_hold(const char *folder, const char *name)
 {
-    if (record_open(folder, /*creates=*/false))
-        record_hold_run(name ? sim_hash_string(name) | 1 : 0);
+    enum { RUN_LOCKS = 1 << 30 };
+    sim_text path = {0};
+    files_join(&path, folder, ".wavetank-lock");
+    files_release();
+    held = open(path.at, O_RDWR | O_CLOEXEC | (name ? O_CREAT : 0), 0666);
+    struct flock lock = {.l_type = F_WRLCK,
+                         .l_start = name ? (off_t)(sim_hash_string(name) % RUN_LOCKS) : 0,
+                         .l_len = name ? 1 : RUN_LOCKS};
+    while (held >= 0 && fcntl(held, F_SETLKW, &lock) != 0 && errno == EINTR)
+        continue;
+    sim_text_free(&path);
 }
 
 void files_release(void)
 {
-    record_release_runs();
+    if (held >= 0)
+        close(held);
+    held = -1;
 }
 
 /* ---- streams ----------------------------------------------------------------------------- */
@@ -417,7 +311,7 @@ static FILE *open_descriptor(const char *path, const char *target)
 
 static bool open_stream(files_stream *s, files_origin origin, const char *path)
 {
-    *s = (files_stream){.origin = origin};
+    *s = (files_stream){.origin = origin, .gets_checksum = origin.folder != NULL};
     s->failed = !is_no_folder(path, &s->error);
     if (s->failed)
         return false;
@@ -425,9 +319,8 @@ static bool open_stream(files_stream *s, files_origin origin, const char *path)
     sim_text_put(&s->path, path);
     const presence found = find_target(path, &s->target, &status);
     s->replaces = found == REGULAR;
-    /* This is read before the record is locked, so that parallel jobs do not wait for it. */
-    if (s->replaces && origin.folder)
-        s->old = (files_checksum){record_checksum(path), status};
+    if (origin.is_named && s->replaces) /* or the next run would take it for the user's */
+        s->gets_checksum = owner_has_checksum(path);
     if (found == SPECIAL)
         s->file = is_descriptor(s->target.at) ? open_descriptor(path, s->target.at)
                                               : fopen(path, "wb");
@@ -445,57 +338,35 @@ bool files_stream_open(files_stream *s, const char *folder, const char *path)
     return open_stream(s, files_below(folder), path);
 }
 
-/* Frees the stream's path for a file with this checksum, or 0 if that is not known yet, and
- * records it.  Nothing is lost with an equal file, so that never stops it.  It needs the
- * record's lock. */
-static bool claim(files_stream *s, uint64_t checksum, record_line *line, files_error *error)
+/* Frees the stream's path.  Nothing is lost with a file that has the new content, which is 0
+ * while it is not known. */
+static bool make_room(files_stream *s, uint64_t content, files_error *error)
 {
     const char *path = s->path.at;
-    occupant old = find_occupant(path, &s->old);
-    s->is_unchanged = old.owner == FILES_OURS && old.checksum == checksum;
-    if (checksum && old.checksum == checksum)
-        old.owner = FILES_OURS;
-    if (!files_can_give_way(path, old.owner, error))
+    struct stat now;
+    if (stat(path, &now) != 0 || !files_is_unchanged(&s->old.status, &now))
+        s->old = owner_ask(s->origin.folder, path);
+    if (content && s->old.content == content && s->old.owner != FILES_UNREADABLE)
+        return true;
+    if (s->old.owner != FILES_UNKNOWN)
+        return files_can_give_way(path, s->old.owner, error);
+    if (!files_move_aside(path, error))
         return false;
-    if (old.owner == FILES_UNKNOWN) {
-        if (!move_aside(path, &s->aside, error))
-            return false;
-        sim_text_set(&s->target, path); /* if it was a link, the link has moved */
-        s->replaces = false;
-    }
-    *line = old.line;
-    if (line->offset && old.checksum == line->checksum && (!checksum || s->is_unchanged))
-        return true; /* the line is right as it is */
-    const uint64_t earlier = old.owner == FILES_OURS ? old.checksum : 0;
-    *line = (record_line){checksum ? checksum : earlier, earlier, old.line.offset};
-    return record_store(path, line) || files_fail(error, "write", path);
+    sim_text_set(&s->target, path); /* if it was a link, the link has moved */
+    s->replaces = false;
+    return true;
 }
 
-static bool lock_record_of(const files_stream *s, files_error *error)
-{
-    return record_lock(s->origin.folder, /*creates=*/true) ||
-           files_fail(error, "keep a record of the files in", s->origin.folder);
-}
-
-/* A signal handler cannot move a file aside or add a line to the record, so that is done now.
- */
+/* A signal handler cannot move a file aside, so that is done now. */
 bool files_stream_open_trace(files_stream *s, const char *folder, const char *path)
 {
     if (!files_stream_open(s, folder, path) || !s->temporary.len)
         return !s->failed;
-    record_line line = {0};
-    sigset_t before;
-    unfinished_block_signals(&before);
-    s->failed = !lock_record_of(s, &s->error);
-    if (!s->failed) {
-        s->failed = !claim(s, 0, &line, &s->error);
-        record_unlock();
-    }
+    s->failed = !make_room(s, 0, &s->error);
     s->keep_if_cut = !s->failed;
     if (s->keep_if_cut)
-        unfinished_keep(s->target.at, folder, line.offset);
-    sigprocmask(SIG_SETMASK, &before, NULL);
-    if (s->failed)
+        unfinished_keep(s->target.at, path);
+    else
         files_stream_discard(s);
     return !s->failed;
 }
@@ -505,7 +376,15 @@ static bool stream_write(void *self, const char *bytes, size_t len)
     files_stream *s = self;
     if (s->failed || !len)
         return !s->failed;
-    sim_hash_stream_add(&s->written, bytes, len);
+    const char *newline = memrchr(bytes, '\n', len - 1);
+    const size_t last_line_at = newline ? (size_t)(newline - bytes) + 1 : 0;
+    if (newline || (s->end.len && s->end.at[s->end.len - 1] == '\n')) {
+        owner_hash_add(&s->hash, s->end.at, s->end.len);
+        owner_hash_add(&s->hash, bytes, last_line_at);
+        s->end_at += s->end.len + last_line_at;
+        sim_text_clear(&s->end);
+    }
+    sim_text_add(&s->end, bytes + last_line_at, len - last_line_at);
     return fwrite(bytes, 1, len, s->file) == len || stream_fail(s);
 }
 
@@ -527,86 +406,62 @@ static bool put_in_place(files_stream *s, files_error *error)
            files_fail(error, "write", s->path.at);
 }
 
-/* Then the line depends only on the file, and a repeated run does not change it. */
-static void forget_earlier(const char *path, record_line line)
+static bool note_and_put_in_place(files_stream *s, uint64_t content, files_error *error)
 {
-    if (!line.earlier)
-        return;
-    line.earlier = 0;
-    (void)record_store(path, &line); /* the line is true without this too */
-}
-
-/* A trace's old file is moved aside before the new bytes are known.  They may be the same. */
-static void drop_equal_aside(files_stream *s, uint64_t checksum)
-{
-    struct stat status;
-    if (!s->aside.len || s->old.value != checksum || lstat(s->aside.at, &status) != 0 ||
-        !S_ISREG(status.st_mode) || unlink(s->aside.at) != 0)
-        return;
-    sim_text_free(&s->aside);
-    s->is_unchanged = true;
-}
-
-static bool record_and_put_in_place(files_stream *s, files_error *error)
-{
-    /* After a failed write, only the file tells how much has arrived. */
-    const uint64_t checksum =
-        s->failed ? record_checksum(s->temporary.at) : record_checksum_of(&s->written);
-    if (!checksum)
-        return files_fail(error, "write", s->path.at);
-    if (!lock_record_of(s, error))
-        return false;
-    record_line line;
-    const bool good = claim(s, checksum, &line, error) && put_in_place(s, error);
-    if (good) {
-        forget_earlier(s->path.at, line);
-        drop_equal_aside(s, checksum);
-    }
-    record_unlock();
+    sim_text note = owner_note_path(s->path.at);
+    const int fd = owner_note_begin(note.at, content);
+    const bool good = fd >= 0 ? put_in_place(s, error) : files_fail(error, "write", note.at);
+    if (fd >= 0)
+        owner_note_end(fd, content, good);
+    sim_text_free(&note);
     return good;
 }
 
-/* Locks the record, in any folder above the file, that has a checksum for it.  `path` has no
- * symbolic links.  False: there is none. */
-static bool lock_record_above(const char *path)
+/* What a file's text was, before and after its stamp. */
+typedef struct written {
+    uint64_t unstamped, content;
+    bool has_stamp;
+} written;
+
+/* Writes the end of the temporary file once more, now with its stamp. */
+static written write_end(files_stream *s)
 {
-    sim_text folder = {0};
-    bool is_locked = false;
-    for (const char *slash = path; !is_locked && slash; slash = strchr(slash + 1, '/')) {
-        const size_t len = (size_t)(slash - path) + 1;
-        sim_text_clear(&folder);
-        sim_text_add(&folder, path, len);
-        sim_text_put(&folder, RECORD_NAME);
-        if (!has_bytes(folder.at))
-            continue; /* an attempt would close the open record, and release its runs */
-        folder.at[len] = '\0';
-        is_locked = record_lock(folder.at, /*creates=*/false);
-        if (is_locked && !record_find(path).checksum) {
-            record_unlock();
-            is_locked = false;
-        }
+    written text = {0};
+    if (!s->failed) {
+        owner_hash unstamped = s->hash;
+        owner_hash_add(&unstamped, s->end.at, s->end.len);
+        text.unstamped = owner_content(&unstamped);
+        text.has_stamp = s->gets_checksum && owner_stamp(s->path.at, &s->hash, &s->end);
+        text.content = owner_content(&s->hash);
+        if (!files_write_at(fileno(s->file), s->end.at, s->end.len, s->end_at))
+            stream_fail(s);
     }
-    sim_text_free(&folder);
-    return is_locked;
+    if (s->failed && s->keep_if_cut) /* only the file tells how much has arrived */
+        text = (written){.content = owner_content_of_file(s->temporary.at)};
+    return text;
 }
 
-bool files_is_recorded_above(const char *path)
+static bool place(files_stream *s, written text, files_error *error)
 {
-    char real[PATH_MAX];
-    const bool is_recorded = realpath(path, real) && lock_record_above(real);
-    if (is_recorded)
-        record_unlock();
-    return is_recorded;
+    if (s->origin.folder && !make_room(s, text.unstamped, error))
+        return false;
+    s->is_unchanged = s->old.owner == FILES_OURS && s->old.content == text.content;
+    if (s->gets_checksum && !text.has_stamp)
+        return note_and_put_in_place(s, text.content, error);
+    if (!put_in_place(s, error))
+        return false;
+    if (text.has_stamp)
+        remove_note(s->path.at);
+    return true;
 }
 
 /* Returns whether the temporary file is gone.  An earlier error of the stream stays. */
-static bool keep(files_stream *s)
+static bool keep(files_stream *s, written text)
 {
     if (s->failed && (!s->keep_if_cut || s->replaces))
         return false;
     files_error error;
-    const bool is_placed =
-        s->origin.folder ? record_and_put_in_place(s, &error) : put_in_place(s, &error);
+    const bool is_placed = place(s, text, &error);
     if (!is_placed && !s->failed)
         s->error = error;
     s->failed |= !is_placed;
@@ -615,20 +470,19 @@ static bool keep(files_stream *s)
 
 static bool finish(files_stream *s, bool keeps)
 {
+    const written text = keeps && s->temporary.len ? write_end(s) : (written){0};
     if (s->file && fclose(s->file) != 0)
         stream_fail(s);
     s->file = NULL;
     if (s->temporary.len) {
         sigset_t before;
         unfinished_block_signals(&before);
-        if (!keeps || !keep(s))
+        if (!keeps || !keep(s, text))
             unlink(s->temporary.at);
         unfinished_end();
         sigprocmask(SIG_SETMASK, &before, NULL);
     }
-    if (s->aside.len)
-        note_move(s->path.at, s->aside.at);
-    sim_text_free(&s->aside);
+    sim_text_free(&s->end);
     sim_text_free(&s->path);
     sim_text_free(&s->target);
     sim_text_free(&s->temporary);
@@ -647,16 +501,19 @@ void files_stream_discard(files_stream *s)
 
 /* ---- whole files ------------------------------------------------------------------------- */
 
-bool files_renew_if_same(const char *folder, const char *path, const char *bytes, size_t len)
+bool files_is_current(const char *path, const sim_text *unstamped)
 {
-    if (!has_bytes(path) || !record_lock(folder, /*creates=*/false))
-        return false;
-    const occupant old = find_occupant(path, NULL);
-    record_unlock();
-    sim_hash_stream new_bytes = {0};
-    sim_hash_stream_add(&new_bytes, bytes, len);
-    return old.owner == FILES_OURS && old.checksum == record_checksum_of(&new_bytes) &&
-           utimensat(AT_FDCWD, path, NULL, 0) == 0;
+    sim_text text = {0};
+    sim_text_add(&text, unstamped->at, unstamped->len);
+    (void)owner_stamp(path, &(owner_hash){0}, &text);
+    const bool is_current = owner_has_text(path, &text);
+    sim_text_free(&text);
+    return is_current;
+}
+
+bool files_renew_if_same(const char *path, const sim_text *unstamped)
+{
+    return files_is_current(path, unstamped) && utimensat(AT_FDCWD, path, NULL, 0) == 0;
 }
 
 static bool replace(files_origin origin, const char *path, const char *bytes, size_t len,
@@ -664,7 +521,10 @@ static bool replace(files_origin origin, const char *path, const char *bytes, si
 {
     files_stream s;
     if (open_stream(&s, origin, path)) {
-        stream_write(&s, bytes, len);
+        if (s.temporary.len)
+            sim_text_add(&s.end, bytes, len); /* a picture's stamp may be above its last line */
+        else
+            stream_write(&s, bytes, len);
         if (files_stream_close(&s))
             return true;
     }
@@ -706,134 +566,22 @@ static bool replace_or_overwrite(const char *path, const char *bytes, size_t len
     return write_in_place(path, bytes, len, (size_t)old.st_size, error);
 }
 
-/* It needs the record's lock, and gives that up. */
-static void store_checksum(const char *path)
-{
-    (void)record_store(path, &(record_line){.checksum = record_checksum(path),
-                                            .offset = record_find(path).offset});
-    record_unlock();
-}
-
-void files_record(const char *folder, const char *path)
-{
-    if (!files_is_stream(path) && record_lock(folder, /*creates=*/true))
-        store_checksum(path);
-}
-
-/* If a named file takes the place of a recorded one, the record follows.  Otherwise the next
- * run would take it for the user's edit. */
-static void let_record_follow(const char *path)
-{
-    char real[PATH_MAX];
-    if (!files_is_stream(path) && realpath(path, real) && lock_record_above(real))
-        store_checksum(real);
-}
-
 bool files_write(files_origin origin, const char *path, const char *bytes, size_t len,
                  files_error *error)
 {
     if (!origin.is_named)
         return replace(origin, path, bytes, len, error);
-    if (!files_may_write(origin, path, error) || !replace_or_overwrite(path, bytes, len, error))
-        return false;
-    let_record_follow(path);
-    return true;
+    return files_may_write(origin, path, error) &&
+           replace_or_overwrite(path, bytes, len, error);
 }
 
 bool files_create(const char *path, const char *bytes, size_t len, files_error *error)
 {
-    if (!has_bytes(path))
+    struct stat status;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || !status.st_size)
         return files_write(FILES_NAMED, path, bytes, len, error);
     errno = EEXIST;
     files_fail(error, "write", path);
     error->refused = true;
     return false;
-}
-
-/* ---- new folders ------------------------------------------------------------------------- */
-
-/* Cuts "a/b" to "a", and "a" to "". */
-static void cut_last_name(sim_text *path)
-{
-    path->len = folder_len(path->at);
-    path->len -= path->len > 0;
-    path->at[path->len] = '\0';
-}
-
-bool files_new_folder_begin(files_new_folder *folder, const char *path, files_error *error)
-{
-    assert(*path && !files_ends_in(path, "/"));
-    *folder = (files_new_folder){0};
-    unfinished_block_signals(&folder->signals);
-    sim_text existing = sim_text_of(path);
-    do
-        cut_last_name(&existing);
-    while (existing.len && !files_exists(existing.at));
-    folder->existing_len = existing.len;
-    sim_text_free(&existing);
-    sim_text_put(&folder->path, path);
-    files_scratch_path(path, &folder->temporary);
-    const bool good =
-        files_make_folder_of(path, error) && (mkdir(folder->temporary.at, PERMISSIONS) == 0 ||
-                                              files_fail(error, "make the folder", path));
-    if (!good)
-        sim_text_clear(&folder->temporary);
-    return good;
-}
-
-static int remove_entry(const char *path, const struct stat *status, int type,
-                        struct FTW *place)
-{
-    (void)status, (void)type, (void)place;
-    return remove(path);
-}
-
-static void remove_tree(const char *folder)
-{
-    enum { OPEN_FOLDERS_MAX = 8 };
-    (void)nftw(folder, remove_entry, OPEN_FOLDERS_MAX, FTW_DEPTH | FTW_PHYS);
-}
-
-bool files_make_temporary_folder(sim_text *path, files_error *error)
-{
-    const char *place = getenv("TMPDIR");
-    files_join(path, place && *place ? place : "/tmp", "wavetank-XXXXXX");
-    if (mkdtemp(path->at))
-        return true;
-    files_fail(error, "make the folder", path->at);
-    sim_text_free(path);
-    return false;
-}
-
-void files_remove_temporary_folder(sim_text *path)
-{
-    remove_tree(path->at);
-    sim_text_free(path);
-}
-
-/* The user has never heard of the hidden folder, so an error names the real one. */
-static void name_real_folder(const files_new_folder *folder, files_error *error)
-{
-    const files_error before = *error;
-    const char *hidden = strstr(before.text, folder->temporary.at);
-    if (hidden)
-        (void)snprintf(error->text, sizeof error->text, "%.*s%s%s", (int)(hidden - before.text),
-                       before.text, folder->path.at, hidden + folder->temporary.len);
-}
-
-bool files_new_folder_end(files_new_folder *folder, bool good, files_error *error)
-{
-    good = good && (rename(folder->temporary.at, folder->path.at) == 0 ||
-                    files_fail(error, "make the folder", folder->path.at));
-    if (!good && folder->temporary.len) {
-        remove_tree(folder->temporary.at);
-        name_real_folder(folder, error);
-    }
-    sim_text *above = &folder->path;
-    for (cut_last_name(above); !good && above->len > folder->existing_len; cut_last_name(above))
-        (void)rmdir(above->at);
-    sigprocmask(SIG_SETMASK, &folder->signals, NULL);
-    sim_text_free(&folder->path);
-    sim_text_free(&folder->temporary);
-    return good;
 }

@@ -1,20 +1,18 @@
 /* write.h - the only way in which Wavetank writes or removes a file.
  *
- * Wavetank replaces or removes only bytes that it has written.  Pictures and pages carry their
- * own checksum (write_output.h), and so do scenarios (write_scenario.h).  It knows other files
- * by the record in the folder of its outputs (record.h).  If a regular file that is not empty
- * is in the way:
+ * Wavetank replaces or removes only bytes that it has written, and knows them by a checksum
+ * (owner.h), which these functions add.  If a regular file that is not empty is in the way:
  *
- *     it is recorded, and unchanged     it is replaced
- *     it is recorded, and was edited    the call fails with error->refused
- *     it is not recorded                it is moved to NAME.old; see files_say_moved()
+ *     its checksum holds                it is replaced
+ *     it was edited                     the call fails with error->refused
+ *     it has no checksum                it is moved to NAME.old; see files_say_moved()
  *
  *     if (!files_write(files_below("out"), "out/csv/x.csv", csv.at, csv.len, &error))
  *         return cmd_write_failed(&error);
  *
- * The exception is a file that the command line names, which is replaced and not recorded.
- * If it was recorded before, it stays so, with its new checksum.  The result is that of the
- * shell's `>`, except that a read-only file is refused to root too.
+ * The exception is a file that the command line names, which is replaced, and gets a checksum
+ * only if it had one.  The result is that of the shell's `>`, except that a read-only file is
+ * refused to root too.
  *
  * - The bytes go to a hidden temporary file in the same folder, which is then renamed.  Readers
  *   see the old file or the new one, and of concurrent writers the last one wins.
@@ -26,8 +24,7 @@
  * process, not against a power failure. */
 #ifndef TOOLS_IO_WRITE_H
 #define TOOLS_IO_WRITE_H
-#include "sim/base/hash.h"
-#include "tools/wavetank/io/files.h"
+#include "tools/wavetank/io/owner.h"
 #include <sys/select.h> /* for sigset_t; WebAssembly has no <signal.h> */
 
 /* The default of --out.  It gets a .gitignore when it is made. */
@@ -35,13 +32,12 @@
 
 /* Why a file may be replaced. */
 typedef struct files_origin {
-    const char
-        *folder;   /* that has the record, and with which the file's path begins; or NULL */
-    bool is_named; /* by the command line */
+    const char *folder; /* of the outputs, with which the path begins; or NULL */
+    bool is_named;      /* by the command line */
 } files_origin;
 
 #define FILES_NAMED   ((files_origin){.is_named = true})
-#define FILES_CHECKED ((files_origin){0}) /* the caller has examined what is in the way */
+#define FILES_CHECKED ((files_origin){0}) /* by the caller; it gets no checksum */
 files_origin files_below(const char *folder);
 /* For the value of an option such as --html, or NULL if the file has its usual place. */
 files_origin files_named_or_below(const char *named, const char *folder);
@@ -50,9 +46,11 @@ files_origin files_named_or_below(const char *named, const char *folder);
 [[nodiscard]] bool files_may_write(files_origin origin, const char *path, files_error *error);
 [[nodiscard]] bool files_write(files_origin origin, const char *path, const char *bytes,
                                size_t len, files_error *error);
-/* Gives a recorded file a new time if it has these bytes, which takes a fraction of what
- * replacing it takes.  False: it must be written. */
-bool files_renew_if_same(const char *folder, const char *path, const char *bytes, size_t len);
+/* Whether the file is what writing this text would make, apart from what is no edit. */
+bool files_is_current(const char *path, const sim_text *unstamped);
+/* Gives such a file a new time, which takes a fraction of what replacing it takes.  False: it
+ * must be written. */
+bool files_renew_if_same(const char *path, const sim_text *unstamped);
 /* For a file that belongs to the user at once, such as a template.  It replaces nothing. */
 [[nodiscard]] bool files_create(const char *path, const char *bytes, size_t len,
                                 files_error *error);
@@ -60,8 +58,10 @@ bool files_renew_if_same(const char *folder, const char *path, const char *bytes
  * since the last call, if there are any. */
 void files_say_moved(sim_text *out);
 
-/* Removes a regular file if it is recorded and unchanged.  Returns whether it did. */
+/* Removes a regular file if Wavetank wrote it under this name, and it is unchanged.  Returns
+ * whether it did. */
 bool files_remove(const char *folder, const char *path);
+bool files_is_removable(const char *folder, const char *path);
 
 /* Waits until no other process holds the run with this name, and holds it.  So two commands
  * cannot mix their files of one run.  Without a name, it holds all runs of the folder. */
@@ -74,56 +74,33 @@ void files_release(void);
 
 /* ---- for a caller that examines what is in the way --------------------------------------- */
 
-typedef enum files_owner {
-    FILES_NO_BYTES, /* nothing, an empty file, a device or a pipe */
-    FILES_OURS,
-    FILES_EDITED,
-    FILES_UNKNOWN,
-    FILES_UNREADABLE
-} files_owner;
-
-/* What the folder's record says about a file. */
-files_owner files_recorded_owner(const char *folder, const char *path);
-/* Records a file that was written as FILES_CHECKED.  A failure costs only that knowledge. */
-void files_record(const char *folder, const char *path);
-/* Whether the record of any folder above the file has a checksum for it. */
-bool files_is_recorded_above(const char *path);
 /* False for an edited or unreadable file, with the reason. */
 [[nodiscard]] bool files_can_give_way(const char *path, files_owner owner, files_error *error);
 /* Renames the file to the first free one of PATH.old, PATH.old.2, …  See files_say_moved(). */
 [[nodiscard]] bool files_move_aside(const char *path, files_error *error);
-/* Removes the folder's record unless one of its paths still needs it. */
-typedef bool files_needs_record(const void *self, const char *path);
-void files_remove_needless_record(const char *folder, files_needs_record *needs,
-                                  const void *self);
 
 /* ---- a file that is written piece by piece ----------------------------------------------- */
-
-/* A file's checksum, which holds as long as the file has this status. */
-typedef struct files_checksum {
-    uint64_t value; /* 0: none */
-    struct stat status;
-} files_checksum;
 
 typedef struct files_stream {
     FILE *file;
     sim_text path;      /* as it was given */
     sim_text target;    /* the same after symbolic links */
     sim_text temporary; /* empty: the target is written through */
-    sim_text aside;     /* where an unrecorded old file has gone */
     files_origin origin;
-    sim_hash_stream written;
-    files_checksum old; /* of the file that it replaces */
+    sim_text end;     /* the last line, which may get a stamp */
+    uint64_t end_at;  /* its place in the file */
+    owner_hash hash;  /* of all before it */
+    owner_answer old; /* about the file that it replaces */
+    bool gets_checksum;
     bool replaces;      /* the target was a regular file */
     bool has_exchanged; /* the old file has the temporary name now */
     bool keep_if_cut;   /* a part is of use */
-    bool
-        is_unchanged; /* after its close: it has replaced a recorded file with the same bytes */
+    bool is_unchanged;  /* after its close: it has replaced an output with the same text */
     bool failed;
     files_error error; /* why, when failed */
 } files_stream;
 
-/* The file is recorded in the folder. */
+/* For a trace, a table or JSON, as files_below(folder). */
 [[nodiscard]] bool files_stream_open(files_stream *s, const char *folder, const char *path);
 /* A part of a trace can be replayed.  So it is put in its place if the process ends early
  * (unfinished.h), and after a failed write unless that would cost the old file. */

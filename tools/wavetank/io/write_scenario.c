@@ -1,6 +1,5 @@
 /* write_scenario.c - see write_scenario.h. */
 #include "tools/wavetank/io/write_scenario.h"
-#include "sim/base/hash.h"
 
 #include <assert.h>
 #include <string.h>
@@ -40,10 +39,7 @@ size_t files_add_checksum(const char *text, sim_text *file)
     assert(!file->len);
     copy_without_checksums(text, file);
     const size_t text_len = file->len;
-    const uint64_t checksum = sim_hash_bytes(0, file->at, text_len);
-    sim_text_put(file, FILE_CHECKSUM_LINE);
-    sim_text_hex16(file, checksum);
-    sim_text_char(file, '\n');
+    owner_stamp_scenario(file);
     return text_len;
 }
 
@@ -63,15 +59,9 @@ static bool read_unedited(const char *path, sim_text *bytes)
 {
     enum { GENERATED_BYTES_MAX = 64 << 20 };
     files_error error;
-    if (files_irregular_kind(path) || !files_read(path, GENERATED_BYTES_MAX, bytes, &error) ||
-        !bytes->len)
-        return false;
-    sim_text expected = {0};
-    files_add_checksum(bytes->at, &expected);
-    const bool holds =
-        expected.len == bytes->len && memcmp(expected.at, bytes->at, bytes->len) == 0;
-    sim_text_free(&expected);
-    return holds;
+    return !files_irregular_kind(path) &&
+           files_read(path, GENERATED_BYTES_MAX, bytes, &error) &&
+           owner_of_scenario(bytes) == FILES_OURS;
 }
 
 bool files_is_unedited_scenario(const char *path)
@@ -125,12 +115,12 @@ static void copy_without_comments(const char *text, sim_text *out)
 {
     sim_text_put(out, "");
     while (*text) {
-        const size_t len = strcspn(text, "\n");
-        if (len && *text != '#') {
+        const size_t len = strcspn(text, "\r\n");
+        if (len > strspn(text, " \t") && *text != '#') {
             sim_text_add(out, text, len);
             sim_text_char(out, '\n');
         }
-        text += len + (text[len] == '\n');
+        text += len + (text[len] != '\0');
     }
 }
 

@@ -7,9 +7,6 @@
 #define TOOLS_IO_WRITE_SCENARIO_H
 #include "tools/wavetank/io/write.h"
 
-/* The last line of a scenario: this text, 16 hex digits and a newline. */
-#define FILE_CHECKSUM_LINE "# Once you edit this file, wavetank will not replace it. Checksum: "
-
 /* Whether the file is a scenario whose checksum holds. */
 bool files_is_unedited_scenario(const char *path);
 /* Makes the file of a text: the text and its checksum.  Returns the length without that line.

@@ -14,7 +14,7 @@
 #include "tools/wavetank/fuzz/mixed_class.h"
 #include "tools/wavetank/fuzz/search_worker.h"
 #include "tools/wavetank/io/machine_paths.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include "tools/wavetank/io/write_scenario.h"
 #include "tools/wavetank/run/finding_harm.h"
 #include "traces/causes/dependencies.h"
@@ -403,7 +403,7 @@ static bool finish_report(report *r, const load_name *name, files_list *written,
     sim_text path = {0};
     outputs_path(s->out, outputs_report.kind, report_name(s->list, name->short_name.at),
                  outputs_report.ending, &path);
-    const bool good = output_write(files_below(s->out), path.at, &r->out, error);
+    const bool good = files_write(files_below(s->out), path.at, r->out.at, r->out.len, error);
     if (good) {
         files_list_add(written, path.at);
         warn_of_length(r, path.at, warnings);

@@ -136,6 +136,8 @@ static bool check_file(const run_settings *s, const load_name *name, const sim_t
     const bool is_packed = !is_summary && pack_is_gzip(golden.at, golden.len);
     sim_decode_error why;
     const bool is_readable = !good || !exists || is_summary || load_decode_trace(&golden, &why);
+    if (!is_summary)
+        owner_unstamp(path.at, &golden); /* it may be a copy of an output */
     bool same = good && exists && golden.len == bytes->len &&
                 memcmp(golden.at, bytes->at, bytes->len) == 0;
     if (!is_readable)

@@ -2,7 +2,7 @@
 #include "tools/wavetank/run/measure.h"
 #include "sim/base/memory.h"
 #include "tools/wavetank/io/png.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include "traces/measures/measurement.h"
 #include "traces/picture/words.h"
 
@@ -96,8 +96,8 @@ static int draw_plot(const run_settings *s, const char *name, const measurement 
     outputs_path(s->out, "measures", name, ".svg", &path);
     measurement_plot(m, &s->outputs->picture, &svg);
     if (!svg.len)
-        output_remove(s->out, path.at);
-    else if (output_write(files_below(s->out), path.at, &svg, &error))
+        files_remove(s->out, path.at);
+    else if (files_write(files_below(s->out), path.at, svg.at, svg.len, &error))
         files_list_add(drawn, path.at);
     else
         code = cmd_write_failed(&error);
@@ -138,7 +138,7 @@ static int write_files(const run_settings *s, const char *name, const measuremen
         is_written &= files_stream_close(&csv);
     }
     outputs_path(s->out, "measures", name, ".png", &path);
-    output_remove(s->out, path.at); /* that of an earlier measurement */
+    files_remove(s->out, path.at); /* that of an earlier measurement */
     int code = is_written ? draw(s, name, m, &drawn) : cmd_write_failed(&csv.error);
     for (size_t i = 0; i < drawn.n; i++)
         files_list_add(written, drawn.at[i]);

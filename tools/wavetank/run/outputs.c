@@ -3,8 +3,7 @@
 #include "tools/wavetank/load/load.h"
 #include "sim/base/compare.h"
 #include "tools/wavetank/io/listing.h"
-#include "tools/wavetank/io/stamp.h"
-#include "tools/wavetank/io/write_output.h"
+#include "tools/wavetank/io/write.h"
 #include "tools/wavetank/cli/ticker.h"
 #include "traces/export/summary_text.h"
 #include "traces/text/cells.h"
@@ -277,7 +276,7 @@ static bool write_metadata(const char *out, const char *path, const trace *t, fi
 {
     sim_text text = {0};
     (void)trace_export_metadata(t, trace_text_sink(&text)); /* this sink cannot fail */
-    const bool good = files_renew_if_same(out, path, text.at, text.len) ||
+    const bool good = files_renew_if_same(path, &text) ||
                       files_write(files_below(out), path, text.at, text.len, error);
     sim_text_free(&text);
     return good;
@@ -291,7 +290,7 @@ static bool write_page(const char *out, const char *path, const outputs_export *
     bool good = is->whole(t, trace_text_sink(&text));
     ticker_stop();
     if (good)
-        good = output_write(files_below(out), path, &text, error);
+        good = files_write(files_below(out), path, text.at, text.len, error);
     else
         snprintf(error->text, sizeof error->text, "cannot write %.900s", path);
     sim_text_free(&text);
@@ -303,7 +302,7 @@ static bool write_whole(const char *out, const char *path, const outputs_export 
 {
     if (is == &formats[FORMAT_METADATA])
         return write_metadata(out, path, t, error);
-    if (stamp_fits(path))
+    if (files_ends_in(path, ".html") || files_ends_in(path, ".rst")) /* a stream has no such stamp */
         return write_page(out, path, is, t, error);
     files_stream stream;
     if (!files_stream_open(&stream, out, path)) {
@@ -353,7 +352,7 @@ static bool diagram_close(void *self)
 {
     diagrams *d = self;
     formats_prevent_cut(d->is, &d->bytes);
-    const bool good = output_write(files_below(d->out), d->path.at, &d->bytes, &d->error);
+    const bool good = files_write(files_below(d->out), d->path.at, d->bytes.at, d->bytes.len, &d->error);
     if (good)
         files_list_add(d->written, d->path.at);
     return good;
@@ -418,7 +417,7 @@ static bool has_source(const outputs_export *is, const char *out, const char *pa
 
 static void remove_file(const char *out, const char *path, files_list *removed)
 {
-    if (output_remove(out, path) && removed)
+    if (files_remove(out, path) && removed)
         files_list_add(removed, path);
 }
 
