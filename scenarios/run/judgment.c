@@ -109,7 +109,8 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
         j.violated_as_expected =
             bit_of_invariant(passed ? passed->invariant : outcome->violated);
         j.has_gone_on = passed != NULL;
-        j.violation_line = sim_violation_passed_line(cluster);
+        j.violation_line =
+            outcome->has_gone_on ? outcome->violation_line : sim_violation_passed_line(cluster);
         j.ends_at_violation = outcome->ends_at_violation;
         j.caveats = run_caveats_of(cluster);
         j.lossy_runs = j.caveats.writes_given_up > 0;

@@ -417,6 +417,7 @@ def test_keys_step_through_the_run(t):
     at = b.value("at")
     check(b.value("$('to_cause').ariaDisabled") == "false", "it has a cause")
     b.press("c")
+    b.wait("!keysAfterCause")
     check("granted" in b.value("$('now').textContent"), b.value("$('now').textContent"))
     b.press("b")
     check(b.value("at") == at, "b does not go back")
@@ -536,6 +537,7 @@ def test_a_failure_is_shown_first_and_found_again(t):
     b.wait(RESULT + " == 'failed'")
     check("FAILED" in b.value("$('now').textContent"), b.value("$('now').textContent"))
     b.press("c")
+    b.wait("!keysAfterCause")
     check("deliver #6 AppendEntries" in b.value("$('now').textContent"), b.value("$('now').textContent"))
     b.click("[data-key=Home]")
     check(b.value("$('to_cause').ariaDisabled") == "true", "a line of the scenario has no cause")
@@ -649,7 +651,8 @@ def test_only_the_page_of_a_failed_run_carries_its_trace(t):
     t.scenario("b.scenario", ELECTS)
     t.wavetank("run", "--html", "a.scenario", "b.scenario").expect(1)
     failed, passed = (data_of(t.read(f"out/html/{name}.html"))["documents"][0] for name in "ab")
-    assert failed["trace"] == t.read("out/json/a.trace.jsonl") and "trace" not in passed
+    stored = re.sub(r',"file_checksum":"\w+"', "", t.read("out/json/a.trace.jsonl"))
+    assert failed["trace"] == stored and "trace" not in passed
 
 
 @pytest.mark.slow
@@ -671,6 +674,7 @@ def test_a_stored_run_gets_the_debugger_of_the_terminal(t):
             wanted = t.wavetank("replay", "--step", trace, stdin=f">\n:{command}\n").out
             ask(b, "step 9999")
             answer = ask(b, command)
+            answer = re.sub(r"in a terminal: .* --engine COMMAND .*", "give it with --engine", answer)
             assert len(answer) > 30 and answer in wanted, (trace, command)
     assert not b.problems
 

@@ -165,10 +165,31 @@ static void start_at_stops(const trace *t, trace_dependencies *d)
     }
 }
 
+/* Such a line had no effect, which is judged only when the run has reached its end. */
+static bool fails_at_earlier_line(const trace *t)
+{
+    const char *why = t->footer.why;
+    return t->events_n && sim_equals(t->footer.result, "failed") &&
+           sim_starts_with(why, "line ") &&
+           strtoul(why + strlen("line "), NULL, 10) < t->events[t->events_n - 1].line;
+}
+
 /* Whether the trace's footer gives a reason why the run could not go on. */
 static bool was_stopped(const trace *t)
 {
-    return t->complete && *trace_or_empty(t->footer.why);
+    return t->complete && *trace_or_empty(t->footer.why) && !fails_at_earlier_line(t);
+}
+
+/* What the cluster waits for says nothing about a failed `hold` or `propose`. */
+static bool ends_with_wait(const trace *t)
+{
+    const trace_event *command = trace_last_command(t);
+    if (!command || !sim_equals(t->footer.result, "failed") ||
+        !trace_failure_at_line(t, command->line))
+        return true;
+    const sim_verb verb = trace_verb(command);
+    return verb == SIM_VERB_ADVANCE || verb == SIM_VERB_AWAIT || verb == SIM_VERB_CONVERGE ||
+           verb == SIM_VERB_ELECT || verb == SIM_VERB_NEVER || verb == SIM_VERB_SETTLE;
 }
 
 /* Whether `why` explains a wait, a command that has failed, or imported logs that may end
@@ -183,7 +204,8 @@ static bool explain_final_wait(const trace *t, trace_waiting *why)
         if (trace_engine_failure(t))
             return false;
         /* A failed `elect` has waited for its own server, and not for any leader. */
-        return trace_why_command_fails(t, why) || trace_why_waiting(t, t->events_n, why);
+        return trace_why_command_fails(t, why) ||
+               (ends_with_wait(t) && trace_why_waiting(t, t->events_n, why));
     }
     /* A scenario with a planted bug may show by a final `never` that the cluster is stuck. */
     return t->complete && t->header.bugs_n && trace_why_command_waits(t, SIM_VERB_NEVER, why);

@@ -10,6 +10,7 @@
 #include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
 #include "traces/model/connections.h"
+#include "traces/model/event_times.h"
 #include "traces/model/fault_history.h"
 #include "traces/model/members.h"
 #include "traces/model/node_options.h"
@@ -570,7 +571,7 @@ static void put_reason(trace_out *o, const trace *t, const trace_dependencies *d
     sim_arena_free(&arena);
 }
 
-/* The sentences about the first violation. Absent without one. */
+/* The sentences about the first violation, and its event. Absent without one. */
 static void put_harm(trace_out *o, const trace *t)
 {
     uint64_t i = 0;
@@ -584,6 +585,12 @@ static void put_harm(trace_out *o, const trace *t)
     if (sentences.len && trace_is_risk(&t->events[i]))
         page_put_text(o, "evidence", "rule");
     sim_text_free(&sentences);
+    if (i == t->events_n)
+        return;
+    /* An unsafe step is judged later than it is taken. */
+    const trace_event *e = &t->events[i];
+    const trace_event *step = trace_is_unsafe_step(e) ? trace_event_numbered(t, e->cause) : NULL;
+    page_put_number(o, "violated_at", step ? step->seq : e->seq);
 }
 
 /* As `run` counts them in a run that passes.  An `await` or a `never` that holds has only the

@@ -145,6 +145,25 @@ function restoreGiven() {
 // The line that ends the gap.
 const goalLine = () => (gap ? $('text').value.slice(0, -gap.behind.length).split('\n').length : Infinity);
 
+// `sent` and `event` count anew in each section. So one in an answer would hide from the goal what
+// the answer has done, and is played as a comment.
+function sectionsOfAnswer(text) {
+    const [, before, behind] = (text.includes('# your lines') && GAP.exec(text)) || [];
+    if (!before) return [];
+    const first = before.split('\n').length;
+    const lines = text.slice(before.length, -behind.length).split('\n');
+    return lines.flatMap((line, i) => (/^\s*(section|prepare|figure)\b/.test(line) ? [first + i] : []));
+}
+function asPlayed(text) {
+    const sections = sectionsOfAnswer(text);
+    return text.split('\n').map((line, i) => (sections.includes(i + 1) ? '# ' + line : line)).join('\n');
+}
+// The editor wraps no line, so it is as wide as the lesson above the gap.
+function fitLesson() {
+    const comments = gap?.before.match(/^ *#.*/gm) ?? [];
+    $('left').style.setProperty('--lesson', Math.max(0, ...comments.map(line => line.length)));
+}
+
 // The goal is the last paragraph of the first comment, or else the expectations behind the gap.
 function showGoal(solved) {
     $('goal').hidden = !gap;

@@ -175,14 +175,19 @@ let moments = []; // by event: the moment that shows it in the present diagram, 
 let momentsOf = new Map();
 const ENTRIES_SHOWN = 12; // of a log, as traces/export/page.c has it
 const nodeOf = seq => shown.nodes[shown.events.node[seq - 1] - 1] ?? '';
+const failedLine = run => lineOf(run, +/^line (\d+)/.exec(run.why)?.[1]);
+// Such a line had no effect, which is judged at the end. A trace alone shows that by later lines.
+const failsAtIdleLine = run =>
+    run.result === 'failed' && (!!run.idle || (failedLine(run) < run.events.line.at(-1) && !run.events.weight.includes(FAILURE)));
 // The next that failed, also from the beginning on; 0: none did. A command that fails, such as
 // `elect`, has no event for that, and ends the run.
 const failureBehind = seq =>
+    (failsAtIdleLine(shown) && Math.max(1, shown.events.line.lastIndexOf(failedLine(shown)) + 1)) ||
     shown.events.weight.indexOf(FAILURE, seq) + 1 ||
     shown.events.weight.indexOf(FAILURE) + 1 ||
     (shown.result === 'failed' ? shown.events.weight.length : 0);
 // The guilty step or the outage that the report names. An author wants the failed line instead.
-const faultOrFailure = seq => (shown === subject && shown.fault) || failureBehind(seq);
+const faultOrFailure = seq => (shown === subject && !failsAtIdleLine(shown) && shown.fault) || failureBehind(seq);
 
 function clearRun() {
     stopPlaying();
@@ -253,7 +258,8 @@ function showRun(run, fromStart) {
     following = true;
     if (fromStart && failure) go(faultOrFailure(0));
     if (fromStart && run.summary && (!failure || at === failure)) $('main').scrollTop = 0; // it shows the failure too
-    if (fromStart && failure && !gap && line[failure - 1]) putCaret(line[failure - 1]);
+    const lineOfFailure = failsAtIdleLine(run) ? failedLine(run) : line[failure - 1];
+    if (fromStart && !gap && lineOfFailure) putCaret(lineOfFailure);
     else if (following && document.activeElement === $('text')) followCaret();
     followView();
 }

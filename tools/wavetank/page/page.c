@@ -2,9 +2,12 @@
 #include "tools/wavetank/page/page.h"
 #include "scenarios/run/line_effects.h"
 #include "tools/wavetank/io/files.h"
+#include "tools/wavetank/io/machine_paths.h"
 #include "tools/wavetank/io/pack.h"
 #include "tools/wavetank/load/load.h"
+#include "tools/wavetank/load/outside.h"
 #include "tools/wavetank/page/download_text.h"
+#include "tools/wavetank/page/verdict.h"
 #include "traces/io/reading.h"
 #include "traces/out.h"
 #include "traces/picture/picture.h"
@@ -67,6 +70,25 @@ static void put_trace(trace_out *o, const trace *t, const sim_text *file)
     sim_text_free(&written);
 }
 
+static const run *in_use;
+
+void page_use_run(const run *ran)
+{
+    in_use = ran;
+}
+
+/* A page is shared with others, so its report names no folder of this machine. */
+static void put_verdict(trace_out *o, const run *ran)
+{
+    sim_text report = {0};
+    sim_text filtered = sim_text_of("");
+    verdict_report(ran, &report);
+    machine_paths_filter_known(&(data_folders){0}, report.at, &filtered);
+    verdict_put(o, ran, filtered.at);
+    sim_text_free(&report);
+    sim_text_free(&filtered);
+}
+
 void page_add_run(page *p, const trace *t, const sim_text *file)
 {
     load parsed;
@@ -82,6 +104,10 @@ void page_add_run(page *p, const trace *t, const sim_text *file)
     line_effects_write_json(&effects, o);
     trace_out_put(o, ",\"engine\":");
     trace_out_json_text(o, t->header.engine);
+    if (outside_adapter_of_trace(&t->header))
+        trace_out_put(o, ",\"is_bundled\":true");
+    if (in_use && in_use->trace == t && in_use->outcome.result != SCENARIO_PASSED)
+        put_verdict(o, in_use);
     if (parsed.scenario)
         download_text_put(o, t, parsed.scenario);
     if (p->wasm.len && t->events_n <= DEBUGGED_EVENTS_MAX)

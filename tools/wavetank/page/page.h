@@ -11,6 +11,7 @@
  * Whatever stands in a scenario or a trace reaches the page packed, so none of it is markup. */
 #ifndef TOOLS_WEB_PAGE_H
 #define TOOLS_WEB_PAGE_H
+#include "scenarios/run/run.h"
 #include "tools/wavetank/io/files.h"
 #include "traces/trace.h"
 
@@ -37,5 +38,7 @@ void page_free(page *p);
 /* What is the same in every page, before and behind the data and the WebAssembly: written by
  * template.py. */
 extern const char page_before[], page_between[], page_behind[];
+/* Until the next call, the page of this run's trace also gets its report.  NULL: none does. */
+void page_use_run(const run *ran);
 
 #endif

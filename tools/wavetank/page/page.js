@@ -72,6 +72,7 @@ function startWorker() {
         else if (data.trap) restart('crashed', data.trap);
         else if (data.id === id && data.reply) showReply(data.reply);
         else if (data.id === id && data.selected) takeSelection(data.selected);
+        else if (data.id === id && data.cause) showCause(data.cause);
         else if (data.id === id && data.reruns) showReruns(data.reruns);
         else if (data.id === id && data.drawn) showRedrawn(data.drawn.run);
         else if (data.id === id) show(data.answer);
@@ -86,6 +87,7 @@ function startWorker() {
 function restartWorker() {
     clearTimeout(timer);
     worker.terminate();
+    forgetCause();
     startWorker();
 }
 function restart(result, why) {
@@ -118,15 +120,27 @@ function ownWorker() {
 }
 function measure() {
     const text = $('text').value;
-    showMeasures($('measures'), ownWorker(), { text, hiddenBugs: hiddenBugsOf(text) }, pictureStyle, coreRemark());
+    showMeasures($('measures'), ownWorker(), { text: asPlayed(text), hiddenBugs: hiddenBugsOf(text) }, pictureStyle, coreRemark());
 }
 function run() {
     if (!module) return;
     markOutdated();
     clearTimeout(pausing);
     wantsReruns = false;
+    forgetCause();
     const text = $('text').value;
-    waiting = { id: ++id, text, ...settingsOf(subject, text, combination), hiddenBugs: hiddenBugsOf(text), msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
+    if (isStored(text)) return showStored();
+    waiting = { id: ++id, text, played: asPlayed(text), ...settingsOf(subject, text, combination), hiddenBugs: hiddenBugsOf(text), msMax: RUN_MS_MAX, goalLine: goalLine(), width: widthOfPictures() };
+    runNext();
+}
+const isStored = text => !!subject.events && text === subject.text;
+const combinationOfPath = () => /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
+function showStored() {
+    id++; // an answer that is on its way belongs to another text
+    waiting = null;
+    combination = combinationOfPath();
+    const { effects, report, idle, text } = subject;
+    show({ mistakes: [], run: subject, effects, report, idle, text });
     runNext();
 }
 // A stored run comes with pictures, which stay if they fit or if the run is too long to draw again.
@@ -169,12 +183,12 @@ function redraw({ pictures, summary, plantuml, mermaid, reason, course, events: 
 }
 function runNext() {
     if (busy) return;
-    waiting ??= nextSelection() ?? nextCommand() ?? nextReruns();
+    waiting ??= nextSelection() ?? nextCause() ?? nextCommand() ?? nextReruns();
     if (!waiting) return;
     busy = true;
     started = performance.now();
     isRerunning = !!waiting.reruns;
-    if (!waiting.command && !waiting.select && !isRerunning) inWorker = null;
+    if (!waiting.command && !waiting.select && !waiting.causeOf && !isRerunning) inWorker = null;
     if (waiting.text !== undefined || waiting.stored) ranJob = waiting.stored ? null : waiting;
     worker.postMessage(waiting);
     timer = setTimeout(giveUp, PATIENCE_MS, waiting);
@@ -217,12 +231,13 @@ function open(chosen, linked = new URLSearchParams(), own = null) {
     hasWritten = false;
     linkedEvent = Math.trunc(linked.get('at')) || 0;
     linkedSelections = wishesOfLink(linked).map(wish => ({ ...wish, stays: linkedEvent > 0 }));
-    combination = linked.get('with') ?? /@([^@/]*?)(\.scenario)?$/.exec(subject.path ?? '')?.[1] ?? '';
+    combination = linked.get('with') ?? combinationOfPath();
     $('text').value = (draft ?? subject).text;
     $('text').readOnly = !module;
     marks = new Map();
     id++; // an answer that is on its way belongs to the previous scenario
     withheld = playFrom = null;
+    forgetCause();
     wantsReruns = false;
     typingLine = 0;
     changes = new Changes($('text').value);
@@ -233,6 +248,7 @@ function open(chosen, linked = new URLSearchParams(), own = null) {
     say('', 'running…', '');
     clearRun();
     findGap();
+    fitLesson();
     protectsGiven = !!gap && (!draft || documents.includes(subject) || linked.has('exercise'));
     showGoal(false);
     for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply', 'fix']) $(name).hidden = true;
@@ -247,7 +263,7 @@ function open(chosen, linked = new URLSearchParams(), own = null) {
     $('tab_scenario').hidden = !hasText;
     chooseTab(hasText ? 'scenario' : 'events');
     $('main').scrollTop = $('edit').scrollTop = $('edit').scrollLeft = 0;
-    if (subject.events && !draft) show({ mistakes: [], run: subject, effects: subject.effects, text: $('text').value });
+    if (subject.events && !draft) showStored();
     else if (hasText) run();
     drawForWidth();
     runNext();
@@ -267,13 +283,14 @@ function markEffects(run, effects) {
     for (const [line, kind, text] of effects ?? []) mark(lineOf(run, line), { css: 'effect ' + kind, text });
     run.whole?.numbers.forEach((number, i) => number || mark(i + 1, { css: 'effect', text: 'a setting of this run' }));
 }
-const textToDownload = text => (text === subject.text && subject.download) || text;
+const textToDownload = text => (text === subject.text && subject.download) || asPlayed(text);
 function show(answer) {
     const { mistakes, run, unmet, beginning } = answer;
     const errors = mistakes.filter(m => !m.warning);
     withheld = typingLine === caret().line && errors.some(m => m.line === typingLine) ? answer : null;
     if (withheld) return say('', 'typing…', '');
-    if (run) [shownText, shownJob] = [answer.text, ranJob];
+    forgetCause();
+    if (run) [shownText, shownJob, run.idle] = [answer.text, ranJob, answer.idle];
     if (run) $('command').hidden = run === subject && !(module && subject.trace);
     $('reply').hidden = true;
     showReason(run);
@@ -281,15 +298,16 @@ function show(answer) {
     $('harm_heading').textContent = run?.evidence === 'rule' ? 'The risk:' : 'The harm:';
     $('harm_text').textContent = run?.harm ?? '';
     $('changes').hidden = true;
-    wantsReruns = run?.result === 'failed' && !gap && (run !== subject || !!subject.trace);
+    wantsReruns = run?.result === 'failed' && !failsAtIdleLine(run) && !gap && (run !== subject || !!subject.trace);
     marks = new Map();
     for (const m of mistakes) mark(m.line, { ...m, css: m.warning ? 'warn' : 'bad', hint: hintHere(m.hint) });
     $('pictures').classList.toggle('old', !run);
     if (run) {
         const [, line, why] = /^line (\d+): ([^]*)/.exec(run.why) ?? [];
-        if (line) marks.set(lineOf(run, +line), [{ css: 'bad', text: why }]);
+        if (line) marks.set(lineOf(run, +line), [{ css: 'bad', text: why, hint: run.idle && hintHere(run.idle.hint) }]);
         if (unmet) marks.set(unmet.line, [{ css: 'goal', text: 'goal: ' + unmet.why }]);
     }
+    for (const line of sectionsOfAnswer(answer.text)) mark(line, { css: 'effect', text: 'a comment, in an answer' });
     if (run ?? beginning) markEffects(run ?? beginning, (beginning ?? answer).effects);
     if (errors.length)
         say(
@@ -332,10 +350,12 @@ function goToLinkedPlace() {
     linkedEvent = 0;
     selector.want(...linkedSelections.splice(0));
 }
+// The reason in a trace is about the end of its run, where an idle line is not.
 function showReason(run) {
-    $('reason').hidden = !run?.reason;
-    [$('reason_heading').textContent, $('reason_text').textContent] = run?.reason ?? ['', ''];
-    $('reason').className = run?.reason?.[2] ?? '';
+    const reason = run && failsAtIdleLine(run) ? ['Why it fails', run.why] : run?.reason;
+    $('reason').hidden = !reason;
+    [$('reason_heading').textContent, $('reason_text').textContent] = reason ?? ['', ''];
+    $('reason').className = reason?.[2] ?? '';
 }
 // The stored run, if it is shown and the worker has to read it first.
 function storedForWorker() {
@@ -350,13 +370,16 @@ function askForSelection() {
     }
     runNext();
 }
-function nextSelection() {
-    if (!selector.wishes.length) return null;
-    const job = { id, select: selector.wishes[0].what, stored: storedForWorker(), combination, width: widthOfPictures() };
+// For a job about the run that is shown.
+function withShownRun(question) {
+    const job = { id, ...question, stored: storedForWorker(), combination };
     if (shown === subject || ranJob === shownJob) return job;
     ranJob = shownJob; // the worker has lost this run, and repeats it up to the same event
     const eventsMax = shown.result === 'cut short' ? shown.events.words.length : shownJob.eventsMax;
     return { ...job, again: { ...shownJob, eventsMax, msMax: Infinity } };
+}
+function nextSelection() {
+    return selector.wishes.length ? withShownRun({ select: selector.wishes[0].what, width: widthOfPictures() }) : null;
 }
 function takeSelection(answer) {
     if (answer.isUnread) inWorker = null;
@@ -405,9 +428,8 @@ function sayResult(run, isLate) {
         (held ? plural(held, 'expectation') + ' ✓, ' : '') + plural(events.words.length, 'event');
     const all = `${events.words.length.toLocaleString('en')} events`;
     const [violation] = run.traffic.find(row => row[1] === 'violation') ?? [];
-    const acts = run.traffic.filter(row => row[1] === 'command').map(row => row[0]);
-    const line = events.line[acts.findLast(seq => seq < violation) - 1];
-    const goesOn = line && acts.some(seq => seq > violation);
+    const line = events.line[run.violated_at - 1];
+    const goesOn = line && run.traffic.some(([seq, kind]) => kind === 'command' && seq > violation);
     const unchecked = goesOn ? `; invariants were not checked after the violation in line ${run.whole?.numbers[line - 1] ?? line}` : '';
     if (result === 'passed' && violation && !gap) say('violation reproduced', counted + unchecked, 'warn');
     else if (result === 'passed') say(gap ? 'solved' : 'passed', counted, 'good');
@@ -441,15 +463,50 @@ function nextCommand() {
     if (!typedCommands.length) return null;
     return { id, command: typedCommands.shift(), seq: at, session, stored: storedForWorker(), combination };
 }
+// A page cannot load a library.
+function commandInTerminal(hint) {
+    const engine = subject.is_bundled ? '' : ' --engine COMMAND';
+    const builds = hint.includes('--against') ? ' --engine NEW --against OLD' : engine;
+    const name = subject.path.replace(/^.*\//, '').replace(/\.scenario$/, '');
+    return `in a terminal: wavetank replay --step${builds} ${name}.trace.jsonl`;
+}
 function showReply({ text, seq, focus, isUnread }) {
     const lines = text.trimEnd().replace(/^ {2}= 'wavetank (help \w+)'/gm, '  = :$1').split(/(?<=\n)/);
     const reply = $('reply');
-    reply.replaceChildren(...lines.map(line => make('span', '', line)));
+    reply.replaceChildren(...lines.map(line => make('span', '', line.replace(/(?<=^ {2}= )give \w+ with --engine.*/, commandInTerminal))));
     reply.hidden = !text;
     const wanted = reply.children[focus - 1];
     reply.scrollTop = wanted ? wanted.offsetTop + wanted.offsetHeight - reply.clientHeight + 6 : 0;
     if (isUnread) inWorker = null;
     if (seq !== at) go(seq, true);
+}
+
+// `c` asks the debugger, so that it takes the same steps as in a terminal. Without one, it follows
+// the causes in the trace.
+let asksForCause = false;
+let keysAfterCause = null; // they wait for the answer; null: none is awaited
+
+function goToCause() {
+    if ($('command').hidden) return shown.events.cause[at - 1] && go(shown.events.cause[at - 1], true);
+    stopPlaying();
+    [asksForCause, keysAfterCause] = [true, []];
+    runNext();
+}
+function nextCause() {
+    if (!asksForCause) return null;
+    asksForCause = false;
+    return withShownRun({ causeOf: at });
+}
+function forgetCause() {
+    [asksForCause, keysAfterCause] = [false, null];
+}
+function showCause({ seq, isUnread }) {
+    const later = keysAfterCause ?? [];
+    forgetCause();
+    if (isUnread) inWorker = null;
+    const cause = isUnread ? shown.events.cause[at - 1] : seq;
+    if (cause) go(cause, true);
+    later.forEach(press);
 }
 
 // ---- actions: the ring and the menus ------------------------------------------------------------
@@ -464,7 +521,8 @@ function notify(text) {
     clearTimeout(noticeTimer);
     noticeTimer = setTimeout(() => ($('notice').textContent = ''), Math.max(2500, 60 * text.length));
 }
-// New lines go to the end of the scenario or of the gap, or before a line that stops the run.
+// New lines go to the end of the scenario or of the gap, or before a line that stops the run. An
+// idle line stops nothing, and the next one may let it act.
 function stage() {
     const text = $('text').value;
     const lines = shown.events.line;
@@ -472,8 +530,8 @@ function stage() {
     const before = line => (traffic.commands.find(seq => lines[seq - 1] === line) ?? lines.length + 1) - 1;
     const end = (gap ? text.slice(0, -gap.behind.length) : text).trimEnd().split('\n').length + 1;
     const stopsAtViolation = traffic.violation && (!gap || shown.result === 'violation');
-    const stop = stopsAtViolation ? lines[failureBehind(0) - 1] : lineOf(shown, +/^line (\d+)/.exec(shown.why)?.[1]);
-    const line = stop < end && isEditable(stop) ? stop : end;
+    const stop = stopsAtViolation ? lines[failureBehind(0) - 1] : failedLine(shown);
+    const line = !failsAtIdleLine(shown) && stop < end && isEditable(stop) ? stop : end;
     const at = before(line === end ? lines.find(later => later >= end) : line);
     const write = (added, where) => {
         playFrom = where === line ? at : before(where);
@@ -482,8 +540,9 @@ function stage() {
     };
     return { text, line, at, lines, servers: serversAt(at), traffic, isEditable, write, go };
 }
+const runsToItsEnd = () => (shown.result === 'passed' || failsAtIdleLine(shown)) && !traffic.violation;
 function playAction() {
-    const to = shown.result === 'passed' && !traffic.violation ? stage().at : at;
+    const to = runsToItsEnd() ? stage().at : at;
     if (matchMedia('(prefers-reduced-motion: reduce)').matches) go(to);
     else play(playFrom, to, 12);
 }
@@ -517,7 +576,7 @@ function offerActions(element) {
     const menu = menuOf(now, part);
     stopPlaying();
     if (!part.startsWith('message')) go(now.at);
-    if (shown.result !== 'passed' || traffic.violation) menu.note ||= `The action goes before line ${now.line}.`;
+    if (!runsToItsEnd()) menu.note ||= `The action goes before line ${now.line}.`;
     focusPart($('ring'), part); // the dialog returns the focus there
     openMenu($('menu'), anchor, menu);
 }
@@ -535,26 +594,33 @@ function offerClusters() {
     const items = [3, 4, 5, 7].map(size => ({ label: `${size} nodes`, act: () => start(size) }));
     showMenu($('new'), { title: 'New scenario', items });
 }
+const fileNameOf = title => title.toLowerCase().match(/[\p{L}\d]+/gu)?.slice(0, 8).join('_') ?? 'run';
+const scenarioItem = (name, text) =>
+    text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, textToDownload(text)) };
 function offerExports() {
-    if (!shown) return notify('There is no run to export.');
-    const name = shown.title.toLowerCase().match(/[\p{L}\d]+/gu)?.slice(0, 8).join('_') ?? 'run';
+    const text = $('text').value;
+    if (!shown && !text) return notify('There is no run to export.');
+    if (!shown || shownText !== text) {
+        const note = 'There is no diagram to export, because the scenario has a mistake or is still running.';
+        return showMenu($('export'), { title: 'Export', note, items: [scenarioItem(fileNameOf(titleOf(text)), text)].filter(Boolean) });
+    }
+    const name = fileNameOf(shown.title);
     const { excerpt } = selector;
     const drawn = excerpt ?? shown;
     const section = traffic.sectionAt(at) in drawn.mermaid ? traffic.sectionAt(at) : Object.keys(drawn.mermaid)[0];
     const pictures = { diagram: drawn.figures ?? drawn.pictures, timeline: shown.timeline }[view];
     const svg = () => (pictures ? stackPictures(pictures, pictureStyle + styleOfRequest()) : standalone($(view)));
-    const copy = async (text, ending) => {
+    const copy = async (source, ending) => {
         try {
-            await navigator.clipboard.writeText(text);
+            await navigator.clipboard.writeText(source);
             notify('Copied');
         } catch {
-            download(`${name}_${section}.${ending}`, text);
+            download(`${name}_${section}.${ending}`, source);
             notify('The clipboard is not available, so the diagram was downloaded.');
         }
     };
-    const copying = (format, text, ending) =>
-        text && { label: `Copy as ${format}`, hint: `section ${section}, ${excerpt?.name ?? 'at the slider'}`, act: () => copy(text, ending) };
-    const text = $('text').value;
+    const copying = (format, source, ending) =>
+        source && { label: `Copy as ${format}`, hint: `section ${section}, ${excerpt?.name ?? 'at the slider'}`, act: () => copy(source, ending) };
     const items = [
         { label: 'Download as SVG', hint: (view === 'diagram' && excerpt?.name) || `the ${view}`, act: () => download(`${name}.svg`, svg()) },
         shown.summary && {
@@ -564,7 +630,7 @@ function offerExports() {
         },
         copying('PlantUML', drawn.plantuml[section], 'puml'),
         copying('Mermaid', drawn.mermaid[section], 'mmd'),
-        text && { label: 'Download the scenario', hint: 'for wavetank run', act: () => download(`${name}.scenario`, textToDownload(text)) },
+        scenarioItem(name, text),
     ];
     showMenu($('export'), { title: 'Export', items: items.filter(Boolean) });
 }
@@ -596,7 +662,7 @@ const keys = {
     '[': () => stepRow(-1),
     n: () => step(1, isChange),
     p: () => step(-1, isChange),
-    c: () => shown.events.cause[at - 1] && go(shown.events.cause[at - 1], true),
+    c: goToCause,
     b: () => back.length && go(back.pop()),
     f: () => failureBehind(at) && goToFault(),
     F: () => failureBehind(at) && go(failureBehind(at), true),
@@ -633,6 +699,7 @@ const pageKeys = {
 function press(key) {
     if (pageKeys[key]) pageKeys[key]();
     else if (!shown?.events.words.length) return false;
+    else if (keys[key] && keysAfterCause) keysAfterCause.push(key);
     else if (keys[key]) keys[key]();
     else if (/^[1-9]$/.test(key) && shown.nodes[key - 1]) filter(shown.nodes[key - 1]);
     else return false;
@@ -653,7 +720,12 @@ function keyDown(e) {
         if (key === 'Escape' && target === $('command')) $('reply').hidden = true;
     } else if (target.tagName === 'SELECT' && key !== '?') {
         browsing = /^(Arrow|Page|Home|End)/.test(key);
-        if (module && /^\S$/.test(key)) enter('scenario', 'text'); // a letter would choose another scenario
+        if (!/^\S$/.test(key)) return;
+        // A letter would choose another scenario. In an exercise it begins the answer.
+        if (module && gap) return enter('scenario', 'text');
+        e.preventDefault();
+        $('main').focus({ preventScroll: true });
+        press(key);
     } else if (target.role === 'tab' && /^Arrow(Left|Right)$/.test(key)) {
         const tabs = [...target.parentNode.children].filter(tab => !tab.hidden);
         const other = tabs.at((tabs.indexOf(target) + (key === 'ArrowLeft' ? -1 : 1)) % tabs.length);
@@ -740,13 +812,12 @@ async function keep(isShared = false) {
     clearTimeout(keeping);
     const [written, text] = [session, $('text').value];
     const isShown = isShared && shown && shownText === text;
-    const isStored = isShown && shown === subject;
     const parts = [
         queryOf(subject, text, combination),
-        isStored && `stored=${subject.fingerprint}`,
+        isStored(text) && `stored=${subject.fingerprint}`,
         ...(isShown ? [...selector.names(), `at=${at}`] : []),
     ];
-    if (!isStored || (text && !coreRemark())) parts.unshift(await linkOf(text));
+    if (!isStored(text) || (text && !coreRemark())) parts.unshift(await linkOf(text));
     const keptAt = text === $('text').value ? (draft?.savedAt ?? 0) : 0;
     if (written === session) history.replaceState({ ...history.state, keptAt }, '', '#' + parts.filter(Boolean).join('&'));
 }
@@ -888,6 +959,7 @@ async function choose(value, focus) {
     else openDocument(documents[value]);
     // On a touch screen the focus would bring up a keyboard that hides the goal.
     if (gap && focus && !matchMedia('(pointer: coarse)').matches) $('text').focus({ preventScroll: true });
+    else if (focus) $('main').focus({ preventScroll: true }); // in the menu, an arrow key would open another scenario
 }
 function startDraft(text) {
     leave({});

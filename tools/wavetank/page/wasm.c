@@ -1,7 +1,7 @@
 /* wasm.c - Wavetank for a web page: what page.js calls, compiled to WebAssembly.
  *
  *     char *text = page_room(bytes);          // the page writes the scenario there
- *     page_run(text, bytes, "", "", false, 20000, 0); // at most 20,000 events
+ *     page_run(text, bytes, "", "", false, false, 20000, 0); // at most 20,000 events
  *     page_answer(), page_answer_bytes()      // JSON
  *     page_free(text);
  *
@@ -14,6 +14,7 @@
 #include "scenarios/run/line_effects.h"
 #include "sim/base/memory.h"
 #include "sim/going_on.h"
+#include "tools/wavetank/page/verdict.h"
 #include "tools/wavetank/page/wasm_debugger.h"
 #include "tools/wavetank/page/wasm_measures.h"
 #include "traces/export/page_parts.h"
@@ -53,6 +54,9 @@ __attribute__((import_module("page"), import_name("is_late"))) bool page_is_late
 /* WebAssembly has no longjmp(), but the page can catch a trap (see sim/going_on.h).  This calls
  * page_move(), and is false if that has trapped with page_is_excused(). */
 __attribute__((import_module("page"), import_name("attempt"))) bool page_attempt(void);
+
+/* It throws an error that names the limit. */
+__attribute__((import_module("page"), import_name("lacks_memory"))) void page_lacks_memory(size_t bytes);
 
 static struct attempt {
     void (*move)(void *self);
@@ -100,6 +104,7 @@ void __assert_fail(const char *condition, const char *file, int line, const char
 __attribute__((constructor)) static void catch_assertions(void)
 {
     sim_catch_assertions_with(catch_assertion);
+    sim_memory_on_failure(page_lacks_memory);
 }
 
 /* Nobody can press ^C in a page: a run ends after so many events, or when it is late. */
@@ -142,7 +147,7 @@ static void put_place(trace_out *o, const scenario_diagnostic *d)
     trace_out_char(o, '}');
 }
 
-/* A line that is still idle gets a warning, because the next one may let it act. */
+/* An idle line that has not failed the run gets a warning. */
 static void put_mistakes(trace_out *o, const scenario_diagnostics *mistakes,
                          const scenario_outcome *ran)
 {
@@ -184,11 +189,8 @@ static void put_corrected(trace_out *o, const scenario_diagnostics *first, const
 static void put_report(trace_out *o, const run *r)
 {
     sim_text report = {0};
-    if (r->outcome.shown.len)
-        sim_text_put(&report, r->outcome.shown.at);
-    if (r->outcome.result != SCENARIO_STOPPED)
-        run_report(r, false, &report);
-    put_text(o, "report", report.at);
+    verdict_report(r, &report);
+    verdict_put(o, r, report.at);
     sim_text_free(&report);
 }
 
@@ -270,9 +272,10 @@ static bool run_combinations(trace_out *o, const scenario *all, const char *chos
 }
 
 /* The mistakes of a scenario, or what came of it and all that the page shows of its run.
- * hidden_bugs: what is planted besides its own, and no answer names; width: of the pictures. */
+ * hidden_bugs: what is planted besides its own, and no answer names; is_part: the text is the
+ * beginning of a scenario, whose later lines may let an idle one act; width: of the pictures. */
 EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const char *combination,
-       bool keep_going, uint32_t events_max, uint32_t width)
+       bool keep_going, bool is_part, uint32_t events_max, uint32_t width)
 {
     run r;
     scenario_diagnostics mistakes = {0};
@@ -286,7 +289,7 @@ EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const ch
                  .bugs = names,
                  .bugs_n = names_n,
                  .keep_going = keep_going,
-                 .allows_idle_lines = true},
+                 .allows_idle_lines = is_part},
         .record = TRACE_TYPED,
         .stop = &l.reached,
     };
@@ -412,6 +415,12 @@ EXPORT(void, page_command, char *line, uint32_t seq)
     put_number(o, "seq", place);
     trace_out_char(o, '}');
     trace_out_close_text(o);
+}
+
+/* Where the debugger's key `c` leads from event seq of the last run, or 0. */
+EXPORT(uint32_t, page_cause, uint32_t seq)
+{
+    return (uint32_t)wasm_debugger_cause(seq);
 }
 
 /* The trace as `wavetank run` writes it; name: of the scenario, as it stands there. */

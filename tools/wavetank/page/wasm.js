@@ -24,6 +24,9 @@ async function openWavetank(module) {
     let isLate = false;
     const page = {
         is_late: () => (isLate ||= performance.now() > deadline),
+        lacks_memory() {
+            throw new RangeError('it needs more than the 1 GiB of memory that a page has; shorten it, or use the command line');
+        },
         attempt() {
             try {
                 c.page_move();
@@ -53,10 +56,10 @@ async function openWavetank(module) {
     const answer = () =>
         decoder.decode(new Uint8Array(memory.buffer, c.page_answer(), c.page_answer_bytes()));
     return {
-        run({ text, hiddenBugs = '', combination = '', keepGoing = false, eventsMax, msMax = Infinity, width }) {
+        run({ text, hiddenBugs = '', combination = '', keepGoing = false, isPart = false, eventsMax, msMax = Infinity, width }) {
             [deadline, isLate] = [performance.now() + msMax, false];
             withTexts([text, hiddenBugs, combination], (at, len, bugs, _, chosen) =>
-                c.page_run(at, len, bugs, chosen, keepGoing, eventsMax, width),
+                c.page_run(at, len, bugs, chosen, keepGoing, isPart, eventsMax, width),
             );
             return { ...JSON.parse(answer()), isLate };
         },
@@ -84,6 +87,7 @@ async function openWavetank(module) {
             withTexts([line], at => c.page_command(at, seq));
             return JSON.parse(answer());
         },
+        cause: seq => c.page_cause(seq),
         measureSeed: ({ text, hiddenBugs }) => withTexts([text, hiddenBugs], (at, len, bugs) => c.page_measure(at, len, bugs)),
         measured(asPlot) {
             c.page_measured(asPlot);

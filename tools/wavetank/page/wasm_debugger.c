@@ -132,3 +132,10 @@ const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus)
     *focus = (uint32_t)session.focus;
     return trace_or_empty(session.answer.at);
 }
+
+uint64_t wasm_debugger_cause(uint64_t seq)
+{
+    const char *words = NULL;
+    const bool exists = last_run.trace && seq && seq <= last_run.trace->events_n;
+    return exists ? debugger_cause(session.outages, seq, &words) : 0;
+}

@@ -16,5 +16,7 @@ const char *wasm_debugger_command(char *line, uint64_t *seq, uint32_t *focus);
 const run *wasm_debugger_rerun(rerun_result *found);
 /* Of the last run, which must exist. */
 const trace *wasm_debugger_trace(void);
+/* See debugger_cause(). */
+uint64_t wasm_debugger_cause(uint64_t seq);
 
 #endif

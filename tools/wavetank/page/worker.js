@@ -11,9 +11,9 @@ function runToGoal(wavetank, job) {
     // Without its last lines, the run would end at an expected violation.
     if (answer.run.traffic.some(row => row[1] === 'violation')) return { ...answer, unmet: { line: +line, why } };
     const text = job.text.split('\n', line - 1).join('\n');
-    const shorter = wavetank.run({ ...job, text, combination: answer.combination });
-    const { run, report, effects } = shorter;
-    return { ...answer, ...(run && { run, report, effects }), unmet: { line: +line, why } };
+    const shorter = wavetank.run({ ...job, text, combination: answer.combination, isPart: true });
+    const { run, report, effects, idle } = shorter;
+    return { ...answer, ...(run && { run, report, effects, idle }), unmet: { line: +line, why } };
 }
 // The lines before the first mistake keep their effects. A mistake inside a block leaves that
 // block open, which is the next mistake to cut at.
@@ -28,8 +28,9 @@ function runBeginning(wavetank, job, answer) {
     return { effects: answer.effects, events: { line, weight } };
 }
 function runScenario(wavetank, job) {
-    const answer = runToGoal(wavetank, job);
-    return { ...answer, isLate: answer.isLate || job.isLate, text: job.text, beginning: answer.run ? undefined : runBeginning(wavetank, job, answer) };
+    const played = { ...job, text: job.played };
+    const answer = runToGoal(wavetank, played);
+    return { ...answer, isLate: answer.isLate || job.isLate, text: job.text, beginning: answer.run ? undefined : runBeginning(wavetank, played, answer) };
 }
 function redraw(wavetank, { stored, combination, width }) {
     const { run } = wavetank.open(stored, combination, width);
@@ -47,11 +48,16 @@ function runCommand(wavetank, job) {
     return wavetank.command(job.command, job.seq);
 }
 // The worker may have to get the run first: by its stored trace, or by running it `again`.
-function findSelection(wavetank, { select: what, stored, again, combination, width }) {
-    if (stored && wavetank.open(stored, combination, 0).problem)
-        return { what, problem: 'The page cannot read this trace.', isUnread: true };
+function hasRun(wavetank, { stored, again, combination }) {
     if (again) runScenario(wavetank, again);
-    return wavetank.select(what, width);
+    return !stored || !wavetank.open(stored, combination, 0).problem;
+}
+function findSelection(wavetank, job) {
+    if (hasRun(wavetank, job)) return wavetank.select(job.select, job.width);
+    return { what: job.select, problem: 'The page cannot read this trace.', isUnread: true };
+}
+function findCause(wavetank, job) {
+    return hasRun(wavetank, job) ? { seq: wavetank.cause(job.causeOf) } : { isUnread: true };
 }
 // This takes a worker of its own, which shows what it has twice a second.
 function measure(wavetank, job) {
@@ -81,12 +87,13 @@ onmessage = async ({ data }) => {
             else if (data.settings) postMessage({ whole: wavetank.withSettings(data.settings) });
             else if (data.command) postMessage({ id: data.id, reply: runCommand(wavetank, data) });
             else if (data.select) postMessage({ id: data.id, selected: findSelection(wavetank, data) });
+            else if (data.causeOf) postMessage({ id: data.id, cause: findCause(wavetank, data) });
             else if (data.reruns) postMessage({ id: data.id, reruns: findReruns(wavetank, data) });
             else if (data.stored) postMessage({ id: data.id, drawn: redraw(wavetank, data) });
             else postMessage({ id: data.id, answer: runScenario(wavetank, data) });
         } catch (problem) {
             // a trap: the page starts another
-            postMessage({ id: data.id, trap: String(problem) });
+            postMessage({ id: data.id, trap: problem instanceof RangeError ? problem.message : String(problem) });
         }
     }
 };
