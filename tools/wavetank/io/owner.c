@@ -246,9 +246,9 @@ bool owner_stamp(const char *path, owner_hash *hash, sim_text *end)
     if (!format->last_line)
         memcpy(numbers + SIM_DIGITS_HEX, name.at, NAME_BYTES);
     if (!format->before)
-        put_png_number(
-            png_crc(end->at + at + PNG_NUMBER_BYTES, blank.len - (2 * PNG_NUMBER_BYTES)),
-            numbers + SIM_DIGITS_HEX + NAME_BYTES);
+        put_png_number(png_crc(end->at + at + PNG_NUMBER_BYTES,
+                               blank.len - ((size_t)2 * PNG_NUMBER_BYTES)),
+                       numbers + SIM_DIGITS_HEX + NAME_BYTES);
     sim_text_free(&name);
     sim_text_free(&blank);
     return true;
