@@ -420,6 +420,16 @@ def test_json_carries_its_own_checksum(t, path):
     t.wavetank(*command, "-o", "copy").expect(2, err=f"copy/{path}, which was edited")
 
 
+@pytest.mark.parametrize("first", ["json/x.trace.jsonl", "metadata/x.json"])
+def test_all_edited_outputs_of_a_run_are_named_at_once(t, first):
+    command = ["run", "--svg", "--csv", t.write("x.scenario", "cluster 1\nelect n1\n")]
+    t.wavetank(*command, "--logs").expect(0)
+    edited = [f"out/{name}" for name in (first, "svg/x_1.svg", "csv/x.csv")]
+    for path in [*edited, "out/logs/x.svg"]:
+        t.write(path, "<<<<<<< HEAD\n" + t.read(path))
+    t.wavetank(*command).expect(2, err=edited, not_err="out/logs/x.svg")
+
+
 def test_a_copy_of_a_trace_serves_as_a_golden_one(t):
     t.wavetank("run", t.write("x.scenario", "cluster 1\nelect n1\n")).expect(0)
     t.write("g/x.trace.jsonl", t.read("out/json/x.trace.jsonl"))

@@ -458,6 +458,20 @@ void outputs_remove_older(const char *out, const char *name, const char *trace_p
     files_list_free(&old);
 }
 
+void outputs_say_edited(const char *out, const char *name, const outputs *wanted,
+                        const files_error *refusal, sim_text *text)
+{
+    files_list old = {0}, edited = {0};
+    for (const outputs_export *is = formats; refusal->refused && is < formats + FORMATS; is++)
+        if (is == &formats[FORMAT_METADATA] || place_of(wanted, is) < wanted->n)
+            list_files(out, name, is, &old);
+    for (size_t i = 0; i < old.n; i++)
+        if (!strstr(refusal->text, old.at[i]) && owner_ask(out, old.at[i]).owner == FILES_EDITED)
+            files_list_add(&edited, old.at[i]);
+    outputs_say_paths("other edited outputs of this run:", &edited, text);
+    files_list_free(&old);
+}
+
 /* ---- all of them ------------------------------------------------------------------------- */
 
 static bool write_sections(const char *out, const char *name, const trace *t,

@@ -62,6 +62,9 @@ void outputs_remove(const char *out, const char *name, const outputs *renewed,
 /* The same when it is unknown which were replaced: removes those older than the trace. */
 void outputs_remove_older(const char *out, const char *name, const char *trace_path,
                           files_list *removed);
+/* If a write was refused, appends a line for standard error with the run's other edited files. */
+void outputs_say_edited(const char *out, const char *name, const outputs *wanted,
+                        const files_error *refusal, sim_text *text);
 /* Appends a line for standard error that names these files, if there are any, and frees them. */
 void outputs_say_paths(const char *words, files_list *paths, sim_text *out);
 void outputs_say_removed(files_list *removed, sim_text *out);
