@@ -113,10 +113,11 @@ def test_a_trace_replaces_no_file_of_the_user(t: Case) -> None:
     output = run(t, "text", TEXT=ELECTS + "expect n1 term 7\n")
     assert "moved aside" in output
     assert t.read(TRACE + ".old") == "notes\n"
-    t.write(TRACE, "notes\n")
+    edited = "notes\n" + t.read(TRACE)
+    t.write(TRACE, edited)
     output = run(t, "text", TEXT=ELECTS + "expect n1 term 7\n")
     assert "no trace" in output and "What next" not in output
-    assert Path(t.path(TRACE)).read_text("utf-8") == "notes\n"
+    assert Path(t.path(TRACE)).read_text("utf-8") == edited
 
 
 @pytest.mark.parametrize("fork", ["yes", "no"])
