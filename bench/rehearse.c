@@ -37,7 +37,7 @@ static bool rehearse(bench_case c)
 }
 
 /* Random runs take the paths of faults, which the other cases never reach. */
-static void rehearse_search(uint64_t seed, scenario_book *book)
+static void rehearse_search(uint64_t seed, search_book *book)
 {
     static search_run run;
     run.moves_n = 0;
@@ -54,9 +54,9 @@ int main(void)
     bool well = rehearse((bench_case){"observed", "", 3, 100000, run_observed});
     for (size_t i = 0; well && i < cluster_cases_n; i++)
         well = rehearse(cluster_cases[i]);
-    scenario_book *book = search_book_for(5);
+    search_book *book = search_book_for(5);
     for (uint64_t seed = 1; seed <= 2000; seed++)
         rehearse_search(seed, book);
-    scenario_book_free(book);
+    search_book_free(book);
     return well ? 0 : 1;
 }

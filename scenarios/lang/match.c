@@ -234,10 +234,10 @@ static void put_node(const lang_run *r, sim_id id, sim_text *out)
 
 void lang_put_set(const lang_run *r, sim_set set, sim_text *out)
 {
-    const char *blank = "";
-    for (sim_id id = 0; (id = sim_next(set, id)); blank = " ") {
-        sim_text_put(out, blank);
+    for (sim_id id = 0; (id = sim_next(set, id));) {
         put_node(r, id, out);
+        if (sim_next(set, id))
+            sim_text_char(out, ' ');
     }
 }
 

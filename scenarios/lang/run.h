@@ -157,6 +157,11 @@ bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *o
                   const char **why);
 /* The same for a step, which is refused then. */
 bool lang_find_nodes(lang_run *r, lang_nodes nodes, sim_set named, sim_set *out);
+/* Whether the line has no selector, and no name of `let`, which come with LANG_NAMED. */
+static inline bool lang_has_only_names(const lang_args *a)
+{
+    return !(a->nodes.words | a->to.words | a->filter.from.words | a->filter.to.words);
+}
 /* All that a step names: r->nodes, r->to, r->filter. */
 bool lang_find(lang_run *r, const lang_args *a);
 /* Both sides of a link.  `others` on one side excludes the nodes of the other side. */

@@ -439,9 +439,6 @@ sim_set lang_members(const lang_run *r)
 bool lang_resolve(const lang_run *r, lang_nodes nodes, sim_set named, sim_set *out,
                   const char **why)
 {
-    *out = nodes.fixed;
-    if (!nodes.words && !nodes.lets)
-        return true;
     sim_set all = sim_first_nodes(r->s->config.nodes), set = nodes.fixed;
     const char *missing = NULL;
     if (nodes.words & LANG_ALL)
@@ -496,6 +493,14 @@ bool lang_find(lang_run *r, const lang_args *a)
 {
     const lang_filter *f = &a->filter;
     r->filter = (sim_filter){.type = f->type, .id = f->id};
+    if (lang_has_only_names(a)) { /* a search has millions of such lines */
+        r->nodes = a->nodes.fixed;
+        r->node = sim_next(r->nodes, 0);
+        r->to = sim_next(a->to.fixed, 0);
+        r->filter.from = sim_next(f->from.fixed, 0);
+        r->filter.to = sim_next(f->to.fixed, 0);
+        return true;
+    }
     const bool found = lang_find_nodes(r, a->nodes, 0, &r->nodes) &&
                        find_node(r, a->to, &r->to) && find_node(r, f->from, &r->filter.from) &&
                        find_node(r, f->to, &r->filter.to);

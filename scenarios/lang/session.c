@@ -91,7 +91,7 @@ static passage parse_passage(scenario_book *book, const char *lines)
     return take_steps(book);
 }
 
-static passage passage_of_form(scenario_book *book, const char *form, size_t len,
+static uint32_t number_of_form(scenario_book *book, const char *form, size_t len,
                                const char *lines)
 {
     const uint32_t known = book->forms.n;
@@ -101,7 +101,7 @@ static passage passage_of_form(scenario_book *book, const char *form, size_t len
                                   sizeof *book->passages);
         book->passages[number] = parse_passage(book, lines);
     }
-    return book->passages[number];
+    return number;
 }
 
 static void set_text(sim_text *text, const char *from, const char *to)
@@ -110,28 +110,37 @@ static void set_text(sim_text *text, const char *from, const char *to)
     sim_text_add(text, from, (size_t)(to - from));
 }
 
-static passage passage_of(scenario_book *book, const char *lines)
+/* The closing quote of a command that needs no lexer; else NULL. */
+static const char *end_of_plain(const char *command)
 {
-    /* Only a command that needs no lexer is cut out of the form. */
-    const char *quote = lines + strcspn(lines, "\"\n");
-    const char *command = quote + 1;
-    const char *end =
-        *quote == '"' ? command + strspn(command, "abcdefghijklmnopqrstuvwxyz 0123456789") : NULL;
-    if (!end || *end != '"')
-        return passage_of_form(book, lines, strlen(lines), lines);
-    set_text(&book->form, lines, command);
+    const char *at = command;
+    while ((*at >= 'a' && *at <= 'z') || (*at >= '0' && *at <= '9') || *at == ' ')
+        at++;
+    return *at == '"' ? at : NULL;
+}
+
+uint32_t scenario_book_read(scenario_book *book, const char *lines)
+{
+    const char *line_end = strchr(lines, '\n');
+    assert(line_end);
+    const char *quote = memchr(lines, '"', (size_t)(line_end - lines));
+    const char *end = quote ? end_of_plain(quote + 1) : NULL;
+    if (!end)
+        return number_of_form(book, lines, strlen(lines), lines);
+    set_text(&book->form, lines, quote + 1);
     sim_text_put(&book->form, end);
-    const passage p = passage_of_form(book, book->form.at, book->form.len, lines);
+    const uint32_t number = number_of_form(book, book->form.at, book->form.len, lines);
+    const passage p = book->passages[number];
     if (!p.n)
-        return p;
+        return number;
     assert(p.steps->args->role == SCENARIO_ROLE_REQUEST);
-    set_text(&book->line, lines, end + strcspn(end, "\n"));
-    set_text(&book->command, command, end);
+    set_text(&book->line, lines, line_end);
+    set_text(&book->command, quote + 1, end);
     lang_args *args = (lang_args *)p.steps->args; /* only this book has them */
     p.steps->text = book->line.at;
     args->text = book->command.at;
     args->len = book->command.len;
-    return p;
+    return number;
 }
 
 /* ---- playing ----------------------------------------------------------------------------- */
@@ -201,9 +210,9 @@ scenario_played scenario_session_begin(scenario_session *session)
     return play(session, session->book->head);
 }
 
-scenario_played scenario_session_play(scenario_session *session, const char *lines)
+scenario_played scenario_session_play(scenario_session *session, uint32_t form)
 {
-    const passage p = passage_of(session->book, lines);
+    const passage p = session->book->passages[form];
     return p.n ? play(session, p) : (scenario_played){.was_skipped = true};
 }
 

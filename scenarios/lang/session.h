@@ -3,8 +3,8 @@
  *     scenario_book *book = scenario_book_new("cluster 3\ntolerant\n", (const char *[]){NULL});
  *     scenario_session *session = scenario_session_new(book, cluster, NULL);
  *     scenario_session_begin(session);
- *     scenario_session_play(session, "timeout n1\n");
- *     scenario_session_play(session, "settle\n");
+ *     scenario_session_play(session, scenario_book_read(book, "timeout n1\n"));
+ *     scenario_session_play(session, scenario_book_read(book, "settle\n"));
  *     scenario_session_end(session);
  *
  * A "book" is the head of a scenario, and each further text that a session has played with it.
@@ -24,6 +24,9 @@ scenario_book *scenario_book_new(const char *head, const char *const *requests);
 void scenario_book_free(scenario_book *book); /* after its sessions; NULL is fine */
 /* For its set-up and its text.  Its steps are those of the latest text that was played. */
 const scenario *scenario_book_head(const scenario_book *book);
+/* Returns the number of the text's form, which is never 0.  A text with quotes must be played
+ * before the next is read. */
+uint32_t scenario_book_read(scenario_book *book, const char *lines);
 size_t scenario_book_steps_n(const scenario_book *book); /* that it has parsed */
 
 typedef struct scenario_session scenario_session;
@@ -42,7 +45,7 @@ typedef struct scenario_played {
 
 /* Runs the set-up and the lines of the head. */
 scenario_played scenario_session_begin(scenario_session *session);
-scenario_played scenario_session_play(scenario_session *session, const char *lines);
+scenario_played scenario_session_play(scenario_session *session, uint32_t form);
 /* Does what a run does after its last line. */
 void scenario_session_end(scenario_session *session);
 /* The nodes whose writes will be durable before the next command, unless that is a wait. */

@@ -233,13 +233,13 @@ search_grade search_grade_miss(sim *cluster, const search_wait *missed)
 {
     assert(search_is_probe(missed->probe.verb));
     grader g = {.t = cluster, .wait = *missed};
-    scenario_book *book = search_book_for(sim_nodes(cluster));
+    search_book *book = search_book_for(sim_nodes(cluster));
     search_player_begin(&g.player, book, cluster);
     /* A leader must also resign where no majority is left, and then nobody owes a write. */
     const bool owes_writes = search_majority_of(cluster).present != 0;
     const bool is_reached = goal_is_reached(&g);
     search_player_free(&g.player);
-    scenario_book_free(book);
+    search_book_free(book);
     const search_grade of_writes = owes_writes ? grade_of_writes(&g) : GRADE_TRANSIENT;
     if (sim_unsupported(cluster))
         return GRADE_NONE;
