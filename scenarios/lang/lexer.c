@@ -6,6 +6,7 @@
  * Every mistake is reported at its place, and the rest of the file is still read. */
 #include "scenarios/lang/parser.h"
 
+#include "sim/base/escape.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include <assert.h>
@@ -46,7 +47,7 @@ static void report(lexer *x, uint32_t column, uint32_t width, const char *hint,
 static size_t first_control(const char *s, size_t len)
 {
     size_t i = 0;
-    while (i < len && (((unsigned char)s[i] >= 0x20 && s[i] != 0x7F) || s[i] == '\t'))
+    while (i < len && (s[i] == '\t' || !sim_control_bytes(s + i, len - i)))
         i++;
     return i;
 }
@@ -59,9 +60,10 @@ static bool bytes_are_valid(lexer *x, const char *s, size_t len)
         return true;
     if (control < bad || utf8)
         bad = control;
-    unsigned byte = (unsigned char)s[bad];
+    /* The last byte of a control character is its code point. */
+    unsigned byte = (unsigned char)s[bad + (sim_control_bytes(s + bad, len - bad) == 2)];
     const char *text = !byte ? "a NUL byte cannot stand in a scenario"
-                       : byte < 0x80
+                       : bad == control
                            ? lang_format(x->arena, "control character 0x%02x in the text", byte)
                            : lang_format(x->arena, "the byte 0x%02x here is not UTF-8", byte);
     uint32_t column = (uint32_t)sim_text_columns(s, bad) + 1;

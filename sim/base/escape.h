@@ -6,6 +6,16 @@
 #define SIM_BASE_ESCAPE_H
 #include "sim/base/text.h"
 
+/* The bytes of the control character that the text begins with, or 0.  Those from U+0080 to
+ * U+009F have two. */
+static inline size_t sim_control_bytes(const char *s, size_t len)
+{
+    const unsigned char *b = (const unsigned char *)s;
+    if (len && (b[0] < ' ' || b[0] == 0x7F))
+        return 1;
+    return len > 1 && b[0] == 0xC2 && b[1] >= 0x80 && b[1] <= 0x9F ? 2 : 0;
+}
+
 /* How JSON spells a control character. */
 typedef enum sim_escape_spelling {
     SIM_ESCAPE_SHORT,   /* \n where there is such a form, as in a trace */

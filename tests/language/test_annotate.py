@@ -262,7 +262,7 @@ def test_files_keep_their_bytes_and_their_events(t):
         "\ufeffcluster 3",
         "app kv",
         "elect n1",
-        '\tpropose n1 "put k \\"größe\t\u202e\u009b😀\\n  # x\\"" as put',
+        '\tpropose n1 "put k \\"größe\t\u202e😀\\n  # x\\"" as put',
         'propose n1 """',
         "  get k # not a comment",
         '  """ as get',

@@ -1,13 +1,14 @@
 /* shorthand.c - the table of forms, and how a form is filled in. */
-#include "traces/model/event_times.h"
-#include "traces/model/scripted_steps.h"
 #include "traces/shorthand.h"
+#include "sim/base/escape.h"
 #include "traces/faults.h"
 #include "traces/model/data.h"
 #include "traces/model/elections/elections.h"
-#include "traces/model/requests/entry_members.h"
-#include "traces/model/phrases.h"
 #include "traces/model/elections/refusal.h"
+#include "traces/model/event_times.h"
+#include "traces/model/phrases.h"
+#include "traces/model/requests/entry_members.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 #include "traces/text/given_up.h"
 #include "traces/text/notation.h"
@@ -126,16 +127,22 @@ const trace_shorthand_row trace_shorthand[SIM_EVENT_COUNT] = {
 /* Replaces the control characters from that offset on, which a terminal would act on. */
 static void clean(sim_text *out, size_t from)
 {
-    size_t old = out->len;
-    for (size_t i = from; i < old; i++)
-        if (out->at[i] == '\n')
-            sim_text_char(out, ' '); /* room for the second letter of "\n" */
-    for (size_t to = out->len; old > from;) {
-        const char c = out->at[--old];
-        if (c == '\n')
-            out->at[--to] = 'n';
-        out->at[--to] = c == '\n' ? '\\' : (unsigned char)c < 0x20 || c == 0x7F ? '?' : c;
+    while (from < out->len && !sim_control_bytes(out->at + from, out->len - from))
+        from++;
+    if (from == out->len)
+        return;
+    sim_text rest = {0};
+    sim_text_add(&rest, out->at + from, out->len - from);
+    out->len = from;
+    for (size_t i = 0; i < rest.len;) {
+        const size_t control = sim_control_bytes(rest.at + i, rest.len - i);
+        if (control)
+            sim_text_put(out, rest.at[i] == '\n' ? "\\n" : "?");
+        else
+            sim_text_char(out, rest.at[i]);
+        i += control ? control : 1;
     }
+    sim_text_free(&rest);
 }
 
 void trace_message_words(const trace_event *send, sim_text *out)

@@ -92,10 +92,10 @@ START_TEST(what_a_terminal_would_act_on_is_not_shown)
           "    2 | no?[2Jte\n"
           "      |   ^\n"
           "      = a scenario is plain text in UTF-8\n"
-          "x.scenario:3:1: error: there is no command '?x'\n"
+          "x.scenario:3:1: error: control character 0x9b in the text\n"
           "    3 | ?x\n"
-          "      | ^~\n"
-          "      = 'wavetank help language' lists the commands\n");
+          "      | ^\n"
+          "      = a scenario is plain text in UTF-8\n");
 }
 END_TEST
 

@@ -1,4 +1,5 @@
 /* cmd_new.c - `wavetank new`: a commented scenario to start from, or a Raft of your own. */
+#include "sim/base/escape.h"
 #include "sim/os/os.h"
 #include "tools/wavetank/cli/cmd.h"
 #include "tools/wavetank/load/load.h"
@@ -76,7 +77,10 @@ static void title_of(const char *name, sim_text *out)
         len -= strlen(".scenario");
     for (size_t i = 0; i < len; i++) {
         char c = at[i];
-        if (c == '"' || c == '\\' || (unsigned char)c < ' ')
+        const size_t control = sim_control_bytes(at + i, len - i);
+        if (control == 2)
+            i++;
+        if (c == '"' || c == '\\' || control)
             continue;
         if (i == 0 && c >= 'a' && c <= 'z')
             c = (char)(c - 'a' + 'A');
