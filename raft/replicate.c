@@ -266,7 +266,7 @@ static void on_refused(raft *r, const raft_msg *m)
 {
     raft_progress *p = raft_peer(r, m->from);
     if (!raft_progress_refused(p, m->as.append_reply.prev)) {
-        raft_ignore(r, "an old refusal, the question has been answered since");
+        raft_ignore(r, "a refusal that the leader takes for outdated");
         return;
     }
     if (RAFT_BUG(r, NACK_IS_MATCH) &&

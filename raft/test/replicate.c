@@ -335,7 +335,7 @@ START_TEST(late_answers_do_not_regress_match)
     ck_assert_str_eq(rig_accepted(&g, 2, 1, 0, 1), "ignored");
     ck_assert_str_eq(g.why, "an old acknowledgement, more is known to match");
     ck_assert_str_eq(rig_refused(&g, 2, 1, 1, 0, 0), "ignored");
-    ck_assert_str_eq(g.why, "an old refusal, the question has been answered since");
+    ck_assert_str_eq(g.why, "a refusal that the leader takes for outdated");
     ck_assert_str_eq(rig_refused(&g, 2, 1, 0, 0, 0), "ignored");
     ck_assert_str_eq(rig_refused(&g, 2, 1, 3, 0, 0), "ignored"); /* nobody asked that */
     ck_assert_uint_eq(peer(&g, 2)->match, 2);
