@@ -56,10 +56,9 @@ def show_that_it_can_fail(program: str, folder: Path, expected: Leaders) -> None
     forged.mkdir()
     for path in folder.glob("*.log"):
         text = path.read_text()
-        if elected := ELECTED.search(text):
-            line_end = text.index("\n", elected.end()) + 1
-            text = ELECTED.sub(r"\g<1>9999", text[:line_end])
-        (forged / path.name).write_text(text)
+        # After that term, any line of a lower one would begin another cluster.
+        if line := next((x for x in text.splitlines(True) if ELECTED.search(x)), None):
+            (forged / path.name).write_text(ELECTED.sub(r"\g<1>9999", line))
     problems = differences(program, forged, expected)
     for wanted in ("false leader", "check exits with 1", "Election Safety"):
         if wanted not in problems:
