@@ -83,7 +83,7 @@ def test_lines_within_a_line_are_not_understood(t, cluster, envelope):
         t.write(f"logs/{name}", "\n".join(ENVELOPES[envelope](lines)) + "\n")
     result = t.wavetank("import", "--json", "logs")
     if result.code:
-        result.expect(2, err="not understood")
+        result.expect(2, err="jq -c" if envelope == "array" else "not understood")
     else:  # a banner above the first stamp has been read
         report = json.loads(result.out)
         assert not report["leaderships"] and report["lines"]["used"] <= 4

@@ -261,7 +261,9 @@ trace_diagnoses trace_diagnose(const trace *t, uint64_t seq,
             passed++;
         if (passed < history->leaderships_n)
             in->successor = next_in_office(in, &history->leaderships[passed]);
+        const size_t earlier = found.n;
         read_cluster(in);
+        diagnosis_cite_first_failures(in, earlier);
     }
     free(silences);
     free(in);

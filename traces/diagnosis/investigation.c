@@ -34,6 +34,55 @@ size_t diagnosis_add(investigation *in, trace_diagnosis d)
     return in->found->n;
 }
 
+/* The first of the leader's failed connections to these servers that lead up to its step-down,
+ * or NULL. */
+static const trace_event *first_failure_of(const investigation *in, const trace_leadership *l,
+                                           sim_set missing)
+{
+    const trace_event *first = NULL;
+    /* A leadership that its last lines show has begun before its first event. */
+    const trace_event *start = trace_was_elected(l) ? l->began : in->first;
+    for (const trace_event *e = l->resigned; e > start;) {
+        e--;
+        if (l->resigned->at_us - e->at_us > RELATED_US)
+            break;
+        if (e->node_id != l->leader || !trace_is_own(e))
+            continue;
+        if (e->kind == SIM_EVENT_RESTART || trace_campaigns(e))
+            break;
+        if (trace_observes(e, SIM_OBSERVED_REACHABLE) && e->as->text.peer)
+            missing &= ~sim_one(e->as->text.peer);
+        else if (trace_observes(e, SIM_OBSERVED_UNREACHABLE) &&
+                 sim_has(missing, e->as->text.peer))
+            first = e;
+    }
+    return first;
+}
+
+/* The evidence for a lost majority begins with the failures that end the leadership. */
+static void cite_first_failure(const investigation *in, trace_diagnosis *d)
+{
+    const bool lacks_majority =
+        d->cause == TRACE_CAUSE_MAJORITY_DOWN || d->cause == TRACE_CAUSE_CUT_OFF;
+    if (!lacks_majority || !d->ended || !d->ended->resigned)
+        return;
+    const trace_event *first = first_failure_of(in, d->ended, d->servers);
+    if (!first || first >= d->evidence[0])
+        return;
+    /* If the list is full, it keeps its last line. */
+    const size_t kept =
+        d->evidence[TRACE_EVIDENCE_MAX - 1] ? TRACE_EVIDENCE_MAX - 2 : TRACE_EVIDENCE_MAX - 1;
+    for (size_t i = kept; i > 0; i--)
+        d->evidence[i] = d->evidence[i - 1];
+    d->evidence[0] = first;
+}
+
+void diagnosis_cite_first_failures(const investigation *in, size_t from)
+{
+    for (size_t i = from; i < in->found->n; i++)
+        cite_first_failure(in, &in->found->at[i]);
+}
+
 void diagnosis_replace(investigation *in, size_t place, trace_diagnosis d)
 {
     assert(place && place <= in->found->n);

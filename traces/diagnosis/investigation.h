@@ -189,6 +189,8 @@ static inline bool diagnosis_has_timed_out(const investigation *in, const trace_
 size_t diagnosis_add(investigation *in, trace_diagnosis d);
 /* Replaces the diagnosis at that place, but keeps the leadership that it explains. */
 void diagnosis_replace(investigation *in, size_t place, trace_diagnosis d);
+/* Completes the evidence of the cluster's diagnoses, which begin at that position. */
+void diagnosis_cite_first_failures(const investigation *in, size_t from);
 /* Whether these servers are a majority. Without a list, the named servers are the voters. */
 bool diagnosis_is_majority(const investigation *in, sim_set servers);
 

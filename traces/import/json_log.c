@@ -8,29 +8,38 @@
 
 enum { OTHER, MESSAGE, ENVELOPE, MODULE, TIME, HOST, PROCESS, LEVEL, DROPPED, MEANINGS };
 
-static int meaning_of(const sim_json *value)
+/* If a record has several keys with one meaning, the first of this list counts. */
+static const struct {
+    const char *key;
+    int meaning;
+} keys[] = {
+    {"msg", MESSAGE},      {"@message", MESSAGE},
+    {"message", MESSAGE},  {"log", ENVELOPE},
+    {"MESSAGE", ENVELOPE}, {"line", ENVELOPE},
+    {"Output", ENVELOPE},  {"Time", TIME},
+    {"@module", MODULE},   {"logger", MODULE},
+    {"ts", TIME},          {"@timestamp", TIME},
+    {"timestamp", TIME},   {"time", TIME},
+    {"timeMillis", TIME},  {"__REALTIME_TIMESTAMP", TIME},
+    {"_HOSTNAME", HOST},   {"hostname", HOST},
+    {"_PID", PROCESS},     {"level", LEVEL},
+    {"@level", LEVEL},     {"caller", DROPPED},
+    {"@caller", DROPPED},  {"date_time", TIME},
+};
+enum { KEYS_N = sizeof keys / sizeof *keys };
+
+/* The position of its key in that list, or KEYS_N. */
+static size_t rank_of(const sim_json *value)
 {
-    static const struct {
-        const char *key;
-        int meaning;
-    } keys[] = {
-        {"msg", MESSAGE},      {"@message", MESSAGE},
-        {"message", MESSAGE},  {"log", ENVELOPE},
-        {"MESSAGE", ENVELOPE}, {"line", ENVELOPE},
-        {"Output", ENVELOPE},  {"Time", TIME},
-        {"@module", MODULE},   {"logger", MODULE},
-        {"ts", TIME},          {"@timestamp", TIME},
-        {"timestamp", TIME},   {"time", TIME},
-        {"timeMillis", TIME},  {"__REALTIME_TIMESTAMP", TIME},
-        {"_HOSTNAME", HOST},   {"hostname", HOST},
-        {"_PID", PROCESS},     {"level", LEVEL},
-        {"@level", LEVEL},     {"caller", DROPPED},
-        {"@caller", DROPPED},  {"date_time", TIME},
-    };
-    for (size_t i = 0; value->kind == SIM_JSON_TEXT && i < sizeof keys / sizeof *keys; i++)
+    for (size_t i = 0; value->kind == SIM_JSON_TEXT && i < KEYS_N; i++)
         if (*keys[i].key == *value->name && strcmp(keys[i].key, value->name) == 0)
-            return keys[i].meaning;
-    return OTHER;
+            return i;
+    return KEYS_N;
+}
+
+static int meaning_of(size_t rank)
+{
+    return rank < KEYS_N ? keys[rank].meaning : OTHER;
 }
 
 /* Returns the position after the string that opens at `i`. */
@@ -56,6 +65,34 @@ size_t json_log_length(log_span text)
             return i + 1;
     }
     return 0;
+}
+
+/* The position of the first byte from `i` on that is no space, or the text's length. */
+static size_t skip_spaces(log_span text, size_t i)
+{
+    while (i < text.len && isspace((uint8_t)text.at[i]))
+        i++;
+    return i;
+}
+
+bool json_log_is_document(log_span start)
+{
+    const bool has_mark = start.len >= 3 && memcmp(start.at, "\xEF\xBB\xBF", 3) == 0;
+    size_t i = skip_spaces(start, has_mark ? 3 : 0);
+    const bool is_array = i < start.len && start.at[i] == '[';
+    if (is_array)
+        i = skip_spaces(start, i + 1);
+    if (i == start.len || start.at[i] != '{')
+        return false;
+    const size_t key = skip_spaces(start, i + 1);
+    if (key == start.len || start.at[key] != '"' ||
+        (!is_array && !memchr(start.at + i, '\n', key - i)))
+        return false;
+    /* A log may begin with a dump of its settings, but its own lines are not indented. */
+    for (; i + 1 < start.len; i++)
+        if (start.at[i] == '\n' && !strchr(" \t\r\n{}],", start.at[i + 1]))
+            return false;
+    return true;
 }
 
 /* Writes a value as Go's %+v does. */
@@ -160,10 +197,15 @@ bool json_log_flatten(log_span object, const char *server_field, sim_arena *aren
     if (!root)
         return false;
     bool has_logger_name = false;
+    size_t ranks[MEANINGS] = {0}; /* of what is found */
     for (const sim_json *value = root->first; value; value = value->next) {
-        const int meaning = meaning_of(value);
+        const size_t rank = rank_of(value);
+        const int meaning = meaning_of(rank);
         has_logger_name |= *value->name == 'l' && strcmp(value->name, "logger_name") == 0;
-        found[meaning] = *found[meaning] ? found[meaning] : value->text;
+        if (!*found[meaning] || (*value->text && rank < ranks[meaning])) {
+            found[meaning] = value->text;
+            ranks[meaning] = rank;
+        }
     }
     const char *line = collected_line(root, found);
     *record = (json_log){.time = found[TIME],
@@ -194,7 +236,7 @@ bool json_log_flatten(log_span object, const char *server_field, sim_arena *aren
         const bool is_written =
             *value->text && (value->text == found[MESSAGE] || value->text == found[MODULE] ||
                              value->text == found[TIME]);
-        if (is_written || meaning_of(value) >= LEVEL)
+        if (is_written || meaning_of(rank_of(value)) >= LEVEL)
             continue;
         const bool quoted = value->first || strchr(value->text, ' ');
         sim_text_put(out, separator);

@@ -21,5 +21,8 @@ bool json_log_is_whole_line(const char *text);
  * such as "labels.pod", or NULL. */
 bool json_log_flatten(log_span object, const char *server_field, sim_arena *arena,
                       json_log *record, sim_text *out);
+/* Whether a file that begins with this text is a JSON array, or JSON with a line for each key.
+ * A pattern would read only parts of its records. */
+bool json_log_is_document(log_span start);
 
 #endif

@@ -71,6 +71,10 @@ static void tell(narrator *n, const log_fact *fact)
     switch (fact->kind) {
     case FACT_FOLLOWER:
         narrator_tell_role(n, fact, FOLLOWER);
+        if (fact->follows_none) {
+            log_note(n->w, fact, "no_leader", "has no leader");
+            event_flag(n->w, "lasts", true);
+        }
         break;
     case FACT_PRE_CANDIDATE:
         narrator_tell_role(n, fact, PRE_CANDIDATE);
@@ -88,6 +92,8 @@ static void tell(narrator *n, const log_fact *fact)
         break;
     case FACT_CAMPAIGN:
         s->has_term = false;
+        if (fact->enters_term)
+            narrator_enter_term(n, id, fact->term);
         narrator_take_role(n, id, CANDIDATE, "");
         s->campaign = fact->term;
         s->campaign_open = true;

@@ -53,6 +53,8 @@ typedef struct log_fact {
     bool was_leading;   /* its server led until this fact */
     bool log_grew;      /* since its server's previous campaign */
     bool then_followed; /* its server became a follower, which no line shows */
+    bool enters_term;   /* a campaign, in the term that it announces */
+    bool follows_none;  /* a follower, until its next timeout */
     uint8_t quorum;     /* of the last request of a campaign, or 0 */
     uint16_t replaced;  /* the earlier lines that it repeats, and that left no fact */
 } log_fact;

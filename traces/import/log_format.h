@@ -26,7 +26,7 @@ enum {
     X(LOST_QUORUM, "lost-quorum", "", "")                                                      \
     X(TRANSFERS, "transfers", "", "peer")                                                      \
     X(SEES_LEADER, "sees-leader", "peer", "term already")                                      \
-    X(LOST_LEADER, "lost-leader", "", "peer lasts")                                            \
+    X(LOST_LEADER, "lost-leader", "", "peer lasts already")                                    \
     X(TIMEOUT, "timeout", "", "")                                                              \
     X(ASKS, "asks", "peer", "term pre log_end all")                                            \
     X(GRANTS, "grants", "peer", "term pre")                                                    \

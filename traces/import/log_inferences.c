@@ -1,5 +1,6 @@
 /* log_inferences.c - marks what several lines of one server show together: the term of a lost
- * leader, a log that has grown between two campaigns, the size of a quorum, and a step-down. */
+ * leader, a log that has grown between two campaigns, the size of a quorum, a step-down, the
+ * term of a campaign, and a follower without a leader. */
 #include "traces/import/log_facts.h"
 
 #define STEP_US LOG_SECOND /* between the lines about one message or timeout */
@@ -145,6 +146,36 @@ static void confirm_step_downs(log_facts history)
     }
 }
 
+/* A campaign announces the term after its server's own.  So the next one shows whether it has
+ * entered that term, or has only asked for pre-votes. */
+static void find_entered_terms(log_facts history)
+{
+    log_fact *campaign = NULL; /* the latest role, if it is one */
+    for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        if (!log_is_role_or_term(fact) && fact->kind != FACT_START)
+            continue;
+        const bool announces = fact->kind == FACT_CAMPAIGN && fact->has_term;
+        if (campaign && announces && fact->term == campaign->term + 1)
+            campaign->enters_term = true;
+        campaign = announces ? fact : NULL;
+    }
+}
+
+/* A follower may begin to follow without a line.  It has not, if its next step is a timeout
+ * that says that it had no leader. */
+static void find_followers_of_none(log_facts history)
+{
+    log_fact *step = NULL; /* the latest */
+    for (log_fact *fact = history.at; fact < history.at + history.n; fact++) {
+        if (fact->kind == FACT_LOST_LEADER && fact->already && step &&
+            step->kind == FACT_FOLLOWER)
+            step->follows_none = true;
+        if ((log_is_protocol_step(fact) && fact->kind != FACT_LOST_LEADER) ||
+            fact->kind == FACT_START || (fact->kind == FACT_LOST_LEADER && fact->peer))
+            step = fact;
+    }
+}
+
 void log_draw_inferences(log_import *import)
 {
     for (log_facts history = {0}; log_next_server(import->facts, &history);) {
@@ -152,5 +183,7 @@ void log_draw_inferences(log_import *import)
         find_growth(history);
         count_requests(history);
         confirm_step_downs(history);
+        find_entered_terms(history);
+        find_followers_of_none(history);
     }
 }

@@ -5,6 +5,7 @@
  * an optional file is left out. */
 #include "sim/base/memory.h"
 #include "traces/import/cut_lines.h"
+#include "traces/import/json_log.h"
 #include "traces/import/log_names.h"
 #include "traces/import/utf16.h"
 
@@ -112,6 +113,11 @@ static bool take_line(scanner *s, log_span line)
 
 static bool take_text(scanner *s, const char *at, size_t len)
 {
+    static const sim_decode_error document = {
+        .text = "this is a JSON array or indented JSON, and a log has one record in each line",
+        .hint = "convert an array with: jq -c '.[]', and other records with: jq -c ."};
+    if (!s->line_end && json_log_is_document((log_span){at, len}))
+        return abandon(s, s->file->lines ? s->file->lines + 1 : 0, &document);
     if (!s->line_end) {
         s->line_end = !memchr(at, '\n', len) && memchr(at, '\r', len) ? '\r' : '\n';
         s->cut_width = cut_lines_width((log_span){at, len}, s->line_end);

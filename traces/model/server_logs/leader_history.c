@@ -201,8 +201,10 @@ static void read_note(sweep *s, const trace_event *e)
          * leader, or if it names the lost one. */
         const bool lasts_until_named = e->as->text.lasts;
         const bool names_lost_leader = e->as->text.peer != 0;
-        if (lasts_until_named)
-            s->awaiting |= own;
+        /* After a timeout, only the campaign shows how long it has none. */
+        const bool times_out = e + 1 < s->end && !ends_line(e) && e[1].kind == SIM_EVENT_TIMER;
+        if (lasts_until_named || times_out)
+            put_in(&s->awaiting, own, lasts_until_named);
         if (lasts_until_named || names_lost_leader)
             s->deserted |= own;
     } else if (e->delta->changed & SIM_STATE_LEADER && e->delta->leader) {
