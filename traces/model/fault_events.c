@@ -1,6 +1,7 @@
 /* fault_events.c - see fault_events.h. */
 #include "traces/model/fault_events.h"
 #include "traces/faults.h"
+#include "traces/model/event_times.h"
 #include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
@@ -62,4 +63,16 @@ trace_fault_role trace_fault_role_of(const trace_event *e)
         trace_is_recovery(e) ||
         (e->kind == SIM_EVENT_RESTART && e->as->lifecycle.how_id == SIM_HOW_WIPED);
     return replaces_disk ? TRACE_BEGINS_FAULT : roles[e->kind];
+}
+
+const trace_event *trace_catching_rule(const trace *t, sim_id from, sim_id to,
+                                       const trace_event *until)
+{
+    enum { EVENTS_MAX = 4096 }; /* a link that is silent for longer has another fault */
+    for (uint64_t seq = until->seq; seq && until->seq - seq < EVENTS_MAX; seq--) {
+        const trace_event *e = &t->events[seq - 1];
+        if (e->kind == SIM_EVENT_DELIVER && e->node_id == to && trace_sender(e) == from)
+            return trace_is_caught(e) ? trace_event_numbered(t, e->as->message.rule) : NULL;
+    }
+    return NULL;
 }

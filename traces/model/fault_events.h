@@ -23,5 +23,9 @@ static inline bool trace_begins_fault(const trace_event *e)
 {
     return trace_fault_role_of(e) == TRACE_BEGINS_FAULT;
 }
+/* The `ignore` or `refuse` that has caught the latest delivery from one node to the other, up
+ * to this event; or NULL. */
+const trace_event *trace_catching_rule(const trace *t, sim_id from, sim_id to,
+                                       const trace_event *until);
 
 #endif

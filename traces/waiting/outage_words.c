@@ -2,10 +2,12 @@
  * of a run (see outage_words.h). */
 #include "traces/waiting/outage_words.h"
 #include "traces/model/event_times.h"
+#include "traces/model/fault_events.h"
 #include "traces/model/members.h"
 #include "traces/model/paths/delays.h"
 #include "traces/model/phrases.h"
 #include "traces/model/requests/attempts.h"
+#include "traces/model/typed_fields.h"
 
 #include <inttypes.h>
 
@@ -73,7 +75,43 @@ static void add_fault(causes *all, const trace_fault *f)
         noun = office_end_nouns[TRACE_OFFICE_SHUTDOWN];
     if (f->kind == TRACE_FAULT_OF_MESSAGE && f->set && f->set->kind != SIM_EVENT_HOLD)
         noun = "a lost message";
+    if (f->set && trace_verb(f->set) == SIM_VERB_IGNORE)
+        noun = "ignored messages";
+    if (f->set && trace_verb(f->set) == SIM_VERB_REFUSE)
+        noun = "refused messages";
     add_cause(all, (cause){noun, trace_fault_origin(f), sim_one(f->node)});
+}
+
+/* An `ignore` or a `refuse` is no fault of the model, because its messages arrive.  This makes
+ * one of that which catches the leader's calls to the voter, or their replies.  Its `set` is
+ * NULL if none does. */
+static trace_fault rule_as_fault(const trace *t, sim_id leader, sim_id voter,
+                                 const trace_event *until)
+{
+    const trace_event *rule = trace_catching_rule(t, leader, voter, until);
+    return (trace_fault){TRACE_FAULT_OF_MESSAGE, leader, voter,
+                         .set = rule ? rule : trace_catching_rule(t, voter, leader, until)};
+}
+
+static void blame_rules(const trace *t, trace_path_leg *legs, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        trace_path_leg *leg = &legs[i];
+        if (leg->fault.set || !leg->voter || leg->voter == leg->leader || !leg->is_detour)
+            continue;
+        const trace_fault rule = rule_as_fault(t, leg->leader, leg->voter, leg->ended);
+        if (rule.set)
+            leg->fault = rule;
+    }
+}
+
+/* Adds why the leader and the voter had not heard each other, if that is known. */
+static void add_silence(causes *all, const trace *t, const trace_fault *fault, sim_id leader,
+                        sim_id voter, const trace_event *until)
+{
+    const trace_fault found = fault->set ? *fault : rule_as_fault(t, leader, voter, until);
+    if (found.set)
+        add_fault(all, &found);
 }
 
 /* For the office of the highest term that has begun by this time, if it has ended too. */
@@ -82,6 +120,8 @@ static void add_office_end(causes *all, const trace_elections *account, sim_us u
     const trace_office *office = trace_office_at(account, us);
     if (!office || !office->ended || office->ended->at_us > us)
         return;
+    const trace_model *m = trace_elections_model(account);
+    const trace *t = trace_model_trace(m);
     if (office_end_nouns[office->end]) {
         add_cause(all, (cause){office_end_nouns[office->end], office->because,
                                sim_one(office->leader)});
@@ -89,9 +129,9 @@ static void add_office_end(causes *all, const trace_elections *account, sim_us u
         const trace_campaign *first =
             office->rival->first->silence.rival ? office->rival->root : office->rival->first;
         const bool is_ordered = first->motive == TRACE_MOTIVE_COMMAND;
-        if (first->silence.fault.set)
-            add_fault(all, &first->silence.fault);
-        const trace_model *m = trace_elections_model(account);
+        if (first->silence.fault.set || first->motive == TRACE_MOTIVE_TIMER)
+            add_silence(all, t, &first->silence.fault, office->leader, first->node,
+                        first->began);
         const sim_set members =
             trace_all_members(trace_members_at(m, office->leader, office->ended));
         const trace_event *removal = sim_has(members, first->node)
@@ -104,8 +144,8 @@ static void add_office_end(causes *all, const trace_elections *account, sim_us u
                                sim_one(first->node)});
     }
     for (uint32_t i = 0; i < office->unheard_n; i++)
-        if (office->unheard[i].fault.set)
-            add_fault(all, &office->unheard[i].fault);
+        add_silence(all, t, &office->unheard[i].fault, office->leader, office->unheard[i].peer,
+                    office->ended);
 }
 
 static void add_delay(causes *all, const trace_delay *d)
@@ -123,6 +163,8 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     const trace_model *m = trace_elections_model(account);
     trace_path path = {0};
     trace_path_of_outage(m, o, &path);
+    blame_rules(trace_model_trace(m), path.legs, path.legs_n);
+    blame_rules(trace_model_trace(m), path.lacking, path.lacking_n);
     trace_delays delays;
     trace_delays_of_path(&path, sim_gap_length(o->gap), &delays);
     const sim_us main_delay_from_us = delays.n ? delays.at->leg.from_us : UINT64_MAX;

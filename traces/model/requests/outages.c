@@ -19,6 +19,7 @@
 #include "traces/model/node_options.h"
 #include "traces/model/node_states.h"
 #include "traces/model/requests/service.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/sites.h"
 #include "traces/model/typed_fields.h"
 
@@ -229,7 +230,7 @@ static sim_set hindered_nodes(const survey *s, const trace_outage *o, sim_id lea
     if (!is_long)
         return hindered;
     for (const trace_event *e = o->began; e < o->last; e++)
-        if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD)
+        if (e->kind == SIM_EVENT_DROP || e->kind == SIM_EVENT_HOLD || trace_is_caught(e))
             hindered |= peer_on_link(leader, trace_envelope_of(e)->head.from,
                                      trace_envelope_of(e)->head.to);
     if (!hindered || !s->usual)
