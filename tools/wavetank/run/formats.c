@@ -165,16 +165,32 @@ static size_t times_in(const char *text, const char *part)
     return n;
 }
 
-/* Only PlantUML knows the size, so this is an upper bound, in pixels, of the longer side. */
-static size_t plantuml_size_max(const char *text)
+/* Only PlantUML knows the size, so this and the next are upper bounds, in pixels. */
+static size_t plantuml_height_max(const char *text)
 {
-    enum { FRAME = 200, STATEMENT = 38, FURTHER_LINE = 17, COLUMN = 400 };
+    enum { FRAME = 200, STATEMENT = 38, FURTHER_LINE = 17 };
     const char *body = strstr(text, "\nparticipant ");
     if (!body)
         return 0;
-    return (size_t)sim_max(COLUMN * times_in(body, "\nparticipant "),
-                           FRAME + (STATEMENT * times_in(body, "\n")) +
-                               (FURTHER_LINE * times_in(body, "\\n")));
+    return FRAME + (STATEMENT * times_in(body, "\n")) + (FURTHER_LINE * times_in(body, "\\n"));
+}
+
+/* Of the longer side. */
+static size_t plantuml_size_max(const char *text)
+{
+    enum { COLUMN = 400 };
+    return (size_t)sim_max(COLUMN * times_in(text, "\nparticipant "),
+                           plantuml_height_max(text));
+}
+
+void formats_warn_of_scale(const outputs_export *is, const sim_text *drawn)
+{
+    enum { SHRINKING_MAX = 2 }; /* its letters then have about 8 of their 13 pixels */
+    if (is->limit && is->limit->scaled_to && drawn->len &&
+        plantuml_height_max(drawn->at) > (size_t)SHRINKING_MAX * is->limit->scaled_to)
+        cmd_message("PlantUML will shrink this diagram to %" PRIu32
+                    " pixels, which is too small to read; --plantuml -o FOLDER writes pages",
+                    is->limit->scaled_to);
 }
 
 void formats_prevent_cut(const outputs_export *is, sim_text *drawn)

@@ -75,6 +75,8 @@ void formats_put_endings(sim_text *out);
 bool formats_is_too_large(const outputs_export *is, const sim_text *drawn);
 /* `what` is a path, or words such as "this diagram". */
 void formats_warn_of_length(const outputs_export *is, const char *what, const sim_text *drawn);
+/* For one file with the whole run, which formats_prevent_cut() may make too small to read. */
+void formats_warn_of_scale(const outputs_export *is, const sim_text *drawn);
 /* Adds what the reader needs to show all of it. */
 void formats_prevent_cut(const outputs_export *is, sim_text *drawn);
 
