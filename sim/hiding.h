@@ -10,7 +10,7 @@
 typedef bool sim_hiding_fn(void *self, const sim_event *event);
 
 struct sim;
-/* From now on, fn is asked about every send, even if nobody observes the cluster. */
+/* From now on, fn is asked about every send, delivery and loss, even without an observer. */
 void sim_hide_messages(struct sim *t, sim_hiding_fn *fn, void *self);
 /* From now on, fn is asked about every append and commit that an observer sees.  It shares
  * `self` with the function for messages. */

@@ -89,6 +89,9 @@ class Section:
     def end_of(self, x):
         return x.end if x.end and x.end["section"] == self.number else None
 
+    def hides(self, x):
+        return "hidden" in x.send or "hidden" in (self.end_of(x) or ())
+
     def origin_of(self, x):
         return self.run.moment[x.send["seq"] - 1]
 
@@ -136,9 +139,10 @@ def mark_rules(run, hides):
     """`hides` has each filter by its line, in a scenario without loops."""
     starts = [e["line"] for e in run.events if e["kind"] == "section"]
     for x in run.messages:
-        start = starts[x.send["section"] - 1] if x.send["section"] else x.send["line"]
-        active = [h for line, h in hides.items() if start <= line < x.send["line"]]
-        yield "mark", "hidden" in x.send, any(h.matches(x.send) for h in active)
+        for e in filter(None, [x.send, x.end]):
+            start = starts[e["section"] - 1] if e["section"] else e["line"]
+            active = [h for line, h in hides.items() if start <= line < e["line"]]
+            yield "mark", "hidden" in e, any(h.matches(x.send) for h in active)
 
 
 def plain_text(path):
@@ -177,7 +181,7 @@ def count_rules(s, hidden, has_slides):
 def is_first_into_band(s, x):
     """Of the messages that leave its row for its receiver."""
     alike = (y for y in s.messages if (y.link, s.origin_of(y)) == (x.link, s.origin_of(x)))
-    return x is next(y for y in alike if "hidden" not in y.send and s.moment_of(y) in s.bands)
+    return x is next(y for y in alike if not s.hides(y) and s.moment_of(y) in s.bands)
 
 
 def has_short_arrow(s, x):
@@ -257,7 +261,7 @@ def message_rules(s, hidden):
     drawn, counted, sent = defaultdict(list), defaultdict(list), defaultdict(list)
     yield "hidden and drawn", s.drawn_ids & {x.id for x in hidden}, set()
     for x in s.messages:
-        if "hidden" in x.send:
+        if s.hides(x):
             continue
         sent[s.origin_of(x)].append(x)
         place = "arrow" if is_drawn(s, x) else "band" if s.moment_of(x) in s.bands else None
@@ -335,7 +339,7 @@ def client_rules(s):
 def rules_of(run, hides, has_slides=True):
     yield from mark_rules(run, hides)
     for s, is_figure in run.sections():
-        hidden = [x for x in s.messages if "hidden" in x.send]
+        hidden = [x for x in s.messages if s.hides(x)]
         yield from count_rules(s, hidden, has_slides)
         yield from text_rules(s, hidden)
         if is_figure or hidden:

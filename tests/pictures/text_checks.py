@@ -118,7 +118,7 @@ def line_rules(text, columns=80):
 def message_rules(s, diagram, is_figure):
     """`s` is a Section of figure_checks.py, which knows the messages that bands stand for."""
     drawn = diagram.messages(s.run.nodes)
-    shown = [x for x in s.messages if "hidden" not in x.send]
+    shown = [x for x in s.messages if not s.hides(x)]
     ended = [x for x in shown if s.end_of(x) and not s.ends_in_band(x)]
     true = Counter((*x.link, x.end["kind"]) for x in ended)
     yield "arrowheads", Counter({k: n for k, n in drawn.items() if k[2] != "waits"}), true

@@ -137,7 +137,7 @@ def rules_of(whole):
     (svg,) = s.files("svg", "svg")
     words = squeezed(figure_checks.plain_text(svg))
     yield "dividers in SVG", [x for x in whole.titles() if squeezed(x) not in words], []
-    hidden = [x for x in s.messages if "hidden" in x.send]
+    hidden = [x for x in s.messages if s.hides(x)]
     yield from figure_checks.count_rules(s, hidden, has_slides=False)
     if whole.is_figure or hidden:
         yield from figure_checks.message_rules(s, hidden)

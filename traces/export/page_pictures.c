@@ -90,7 +90,7 @@ void page_put_figures(trace_out *o, const trace *t, const struct trace_dependenc
                        e->as->section.hides_time)) ||
                      (e->kind == SIM_EVENT_APPEND && e->as->append.hidden) ||
                      (e->kind == SIM_EVENT_COMMIT && e->as->range.hidden) ||
-                     (e->kind == SIM_EVENT_SEND && e->as->message.hidden);
+                     (sim_event_is_message(e->kind) && e->as->message.hidden);
     if (is_shaped)
         page_put_pictures(o, "figures", trace_export_pictures, t,
                           &(trace_picture_options){.bare = true, .dependencies = d});

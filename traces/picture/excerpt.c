@@ -99,6 +99,9 @@ static void read(excerpt *s, const trace_event *e, bool shown)
         delivered->has_reached_leader =
             e->node_id && trace_model_node(s->model, e->node_id)->role_id == SIM_LEADER;
     }
+    message *ended = e->kind == SIM_EVENT_DROP ? excerpt_message(s, e) : delivered;
+    if (ended) /* it may have left before the `hide` line */
+        ended->hidden |= hidden_is(s, e);
     trace_model_step(s->model);
     count_reads(s, e);
     if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_PARTITION ||

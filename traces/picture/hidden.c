@@ -22,11 +22,11 @@ void hidden_find_evidence(excerpt *s)
             s->is_evidence[trace_envelope_of(e)->send] = true;
 }
 
-bool hidden_is(const excerpt *s, const trace_event *send)
+bool hidden_is(const excerpt *s, const trace_event *e)
 {
     const trace_picture_options *o = &s->options;
-    return send->as->message.hidden && !o->all && !o->ignores_figures &&
-           !(s->is_evidence && s->is_evidence[send - s->t->events]);
+    return e->as->message.hidden && !o->all && !o->ignores_figures &&
+           !(s->is_evidence && s->is_evidence[trace_envelope_of(e)->send]);
 }
 
 void hidden_count(excerpt *s, message *x)

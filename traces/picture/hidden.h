@@ -16,7 +16,8 @@ typedef struct hidden_message {
 
 /* Sets s->is_evidence: the messages that a violation or a guilty step depends on. */
 void hidden_find_evidence(excerpt *s);
-bool hidden_is(const excerpt *s, const trace_event *send);
+/* e: the send of a message, its delivery or its loss. */
+bool hidden_is(const excerpt *s, const trace_event *e);
 /* Counts a message at the event that was just read, if it is hidden and not counted yet. */
 void hidden_count(excerpt *s, message *x);
 

@@ -12,7 +12,7 @@ static bool is_chosen(const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SECTION)
         return e->as->section.figure || e->as->section.hides_logs || e->as->section.hides_time;
-    if (e->kind == SIM_EVENT_SEND)
+    if (sim_event_is_message(e->kind))
         return e->as->message.hidden;
     if (e->kind == SIM_EVENT_APPEND)
         return e->as->append.hidden;

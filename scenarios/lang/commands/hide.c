@@ -86,15 +86,15 @@ static bool is_on_link(const lang_hiding *h, sim_id from, sim_id to)
     return sim_has(h->from, from) && sim_has(h->to, to);
 }
 
-static bool matches(lang_run *r, const lang_hiding *h, const sim_event *send)
+static bool matches(lang_run *r, const lang_hiding *h, const sim_event *e)
 {
-    const sim_message *m = send->as.message.message;
+    const sim_message *m = e->as.message.message;
     const lang_args *a = h->step->args;
     const lang_filter *f = &a->filter;
     if (h->from && !is_on_link(h, m->from, m->to) &&
         !(a->both && is_on_link(h, m->to, m->from)))
         return false;
-    if (f->id && f->id != send->as.message.id)
+    if (f->id && f->id != e->as.message.id)
         return false;
     if (f->type && !sim_message_selects(sim_engine_of(r->t), f->type - 1, m->type))
         return false;
@@ -111,12 +111,13 @@ static bool covers(const lang_run *r, const lang_hiding *h, const sim_event *e)
     return h->step->section + 1 == e->section || is_at_top(r, h);
 }
 
-static bool hides(void *run, const sim_event *send)
+/* It is also asked where a message ends, which covers those that were in flight. */
+static bool hides(void *run, const sim_event *e)
 {
     lang_run *r = run;
     bool is_hidden = false;
     for (lang_hiding *h = r->hidings; h; h = h->next) {
-        if (covers(r, h, send) && !h->step->args->mode && matches(r, h, send))
+        if (covers(r, h, e) && !h->step->args->mode && matches(r, h, e))
             is_hidden = h->has_matched = true;
     }
     return is_hidden;
@@ -167,7 +168,7 @@ void lang_warn_of_idle_hiding(lang_run *r)
                                   (h->step->section == r->step->section || is_at_top(r, h));
         if (!is_cut_short && !h->has_matched && !has_ever_matched(r, h->step->line))
             lang_warn_in_runs(&r->out->warnings, lang_place_of(h->step->line, h->step->frame),
-                              "it applies to what is sent from here to the end of the section",
+                              "it applies from here to the end of the section",
                               "this 'hide' matches no message");
     }
     if (r->out->warnings.n > first)
@@ -181,7 +182,8 @@ const scenario_command_info lang_hide_commands[] = {
      .summary = "Leaves messages or other parts out of the diagram of this section.",
      .text = "For messages, it takes the filter of `hold`, and each page counts what it leaves "
              "out. Hidden messages, `appends` and `commits` are left out from this line to the "
-             "end of the section. `logs` and `time` apply to the whole section. A line above "
+             "end of the section, and so are the messages in flight. `logs` and `time` apply "
+             "to the whole section. A line above "
              "the first section covers all of them. Several lines "
              "add up, and the run does not change. Removed entries and the evidence of a "
              "failure are drawn anyway, and `render --all` draws all. A filter that matches no "
