@@ -8,7 +8,8 @@ from summary_claims import SVG, names, pages_of, rows_of
 
 IS_LOGS = re.compile("all logs|log of")
 LEGEND = r"Legend:|((green )?bar|(dashed )?arrow|line to ×|●) = |routine messages are"
-ASIDE = r"still cut  |(to|from) n\d|the same$"  # belongs to the row above
+# It belongs to the row above.  A further arrow of a story has only the type of its message.
+ASIDE = r"still cut  |(to|from) n\d|([A-Z][a-z]+){2,}$|messages$"
 # What a page's markup has, and what its legend then has to say.
 SIGNS = {
     r'class="(lead|pl) ': "green:",
@@ -118,6 +119,7 @@ def wordings(text, messages):
 
 def without_citations(text):
     text = re.sub(r" (until|because|since) (?:line|event)s? \d+", r" \1 a step", text)
+    text = re.sub(r" since \d+ ms", " since a step", text)
     text = re.sub(r" \((?:line|event)s? \d[\d, and]*\)", "", text)
     text = re.sub(r"(,| at| in| of) (?:line|event)s? \d+([\d, and]*(?=\)))?", "", text)
     return re.sub("(a later|an earlier) step", "a step", text)
@@ -148,7 +150,7 @@ def differences(svg, printed, messages=None):
                 agree = (without_citations(row) if messages else row) in wordings(text, messages)
             if not agree:
                 yield f"{suffix} has {row!r} instead of {text!r}"
-    for page in pages_of(svg):
+    for page in [] if messages else pages_of(svg):  # a story explains only some signs
         yield from (f"the legend of {page.name} lacks {x!r}" for x in unexplained_signs(page))
 
 

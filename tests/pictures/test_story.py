@@ -168,7 +168,7 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             "isolate n3\ntimeout n3\nsettle\nheal\nelect n2\n",
-            "n3 stands in term 2\nRequestVote n3 → n1 n2 T2 last 1@1 · lost: cut",
+            "n3 campaigns in term 2\nRequestVote n3 → n1 n2 T2 last 1@1 · lost: cut",
         ),
         (
             'propose n1 "add 50"\ndrop n1 -> n3\nsettle until AppendEntriesReply\ndrop n2 -> n1\n'
@@ -182,7 +182,8 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             "cut n2 -> n1\nadvance 120ms\nheal\n",
-            "cut: n2 → n1\nAppendEntriesReply n2 → n1 ok match 1 · lost: cut (1 more follows)\n",
+            "cut: n2 → n1\nAppendEntries n1 → n2 heartbeat T1 (1 more follows) · n2 commits 1\n"
+            "AppendEntriesReply n2 → n1 ok match 1 · lost: cut (1 more follows)\n",
         ),
         (
             'disk n3 slow 40ms\npropose n1 "add 50"\nadvance 45ms\n',
@@ -198,7 +199,7 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             "isolate n3\nadvance 700ms\nexpect n3 candidate\ncrash n3\n",
-            "n3 stands in terms 2– ~ campaigns from here on) ~ as expected: n3 candidate",
+            "n3 campaigns in terms 2– ~ campaigns from here on) ~ as expected: n3 candidate",
         ),
         ('read n2 "get"\nsettle\n', "ReadIndex n2 → n1 ~ ReadIndexReply n1 → n2 read index 1"),
         (
@@ -219,7 +220,7 @@ def test_a_split_vote_shows_who_stands_when_and_the_granted_votes(t):
         "release n1 <-> n3\nsettle\nelect n3\n"
     )
     told = story(t, lines + ROUTINE)
-    assert "n1 stands in term 1\n" in told and "n3 stands in term 1\n" in told
+    assert "n1 campaigns in term 1\n" in told and "n3 campaigns in term 1\n" in told
     assert "RequestVoteReply n2 → n1 granted T1" in told
     assert "RequestVoteReply n4 → n3 granted T1" in told
     assert re.search(r"RequestVote n3 → n1 n2 n4 T2 .*\nn3 leads term 2", told), told

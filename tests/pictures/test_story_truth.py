@@ -1,7 +1,7 @@
 """The story of a run meets the judges of story_rules.py, in every format.
 
 With WHOLE_RUNS=all, they read every bundled scenario instead of a sample.  STORY_SEEDS chooses the
-random runs, such as 1..200."""
+random runs, such as 1..200.  The `long` cases read 300 more."""
 
 import json
 import os
@@ -11,11 +11,13 @@ from pathlib import Path
 import pytest
 import random_scenarios
 from harness import ROOT, check_none
+from seed_ranges import for_a_release
 from story_rules import judge_story, rows_of_story, write_story
 from svg_checks import look_at
 
 SAMPLE_STEP = 1 if os.environ.get("WHOLE_RUNS") == "all" else 12
 FIRST, LAST = map(int, os.environ.get("STORY_SEEDS", "1..8").split(".."))
+MANY = for_a_release(range(1001, 1301))
 GENERATORS = [random_scenarios.with_writes] * 3 + [random_scenarios.under_load]
 
 LATE = """cluster 3
@@ -48,9 +50,10 @@ def test_the_bundled_scenarios_are_told_truly(t):
 
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
-def test_random_runs_are_told_truly(t):
+@pytest.mark.parametrize("seeds", [range(FIRST, LAST + 1), *MANY], ids=str)
+def test_random_runs_are_told_truly(t, seeds):
     wrong, total = [], Counter()
-    for seed in range(FIRST, LAST + 1):
+    for seed in seeds:
         generate = GENERATORS[seed % len(GENERATORS)]
         scenario = t.write("a.scenario", generate(seed).text())
         has_passed = t.wavetank("run", "-q", "--out", str(seed), scenario).code == 0
@@ -64,6 +67,7 @@ def test_random_runs_are_told_truly(t):
     look_at(sorted(map(str, Path(t.folder).rglob("*.svg"))))
     print(f"# {dict(total)}")
     assert total["one row"] and total["entry arrow"] and total["a late message says so"]
+    assert total["a cause stands above"] and total["a reply has its request"]
 
 
 @pytest.mark.slow
@@ -90,6 +94,8 @@ def test_each_rule_that_catches_a_message_has_its_reason_in_the_story(t):
         ("lost: cut", "lost: node is down", "a message fits the row"),
         ("was held (sent before n1 crashed)", "", "a late message says so"),
         ("n1 crashed", "n3 crashed", "what it has outlasted"),
+        (" · lost: cut", " was held · lost: cut", "a message fits the row"),
+        ("lost: cut", "lost: cut (2 more follow)", "so many follow"),
     ],
 )
 def test_the_rules_notice_a_false_row(t, true, false, rule):
@@ -97,4 +103,33 @@ def test_the_rules_notice_a_false_row(t, true, false, rule):
     trace = t.path("out/json/a.trace.jsonl")
     check_none(judge_story(trace, has_own_commands=True)[0])
     rows = [(seq, x.replace(true, false)) for seq, x in rows_of_story(write_story(trace))]
+    assert rule in [problem.split(":")[0] for problem in judge_story(trace, rows)[0]]
+
+
+DEPOSED = """cluster 3
+elect n1
+isolate n1
+elect n2
+read n1 "get"
+settle
+heal
+heartbeat n1
+settle
+"""
+
+
+@pytest.mark.parametrize(
+    ("moved", "is_kept", "rule"),
+    [
+        ("steps down", True, "a cause stands above"),
+        ("AppendEntries n1 → n2 n3 heartbeat T1 round 2", True, "a cause stands above"),
+        ("AppendEntries n1 → n2 n3 heartbeat T1 round 2", False, "a reply has its request"),
+    ],
+)
+def test_the_rules_notice_a_row_that_is_late_or_missing(t, moved, is_kept, rule):
+    t.wavetank("run", "-q", t.write("a.scenario", DEPOSED)).expect(0)
+    trace = t.path("out/json/a.trace.jsonl")
+    check_none(judge_story(trace)[0])
+    rows = rows_of_story(write_story(trace))
+    rows = [x for x in rows if moved not in x[1]] + [x for x in rows if moved in x[1]] * is_kept
     assert rule in [problem.split(":")[0] for problem in judge_story(trace, rows)[0]]

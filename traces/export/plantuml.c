@@ -302,9 +302,34 @@ static void put_statements(writer *w)
     }
 }
 
+/* Two parts share a line.  Any may be NULL. */
+static void put_caption(writer *w, const char *const *parts, size_t parts_n)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < parts_n; i++) {
+        if (!parts[i])
+            continue;
+        sim_text_put(w->out, !n ? "caption \\nLegend: " : n % 2 ? " · " : "\\n");
+        sim_text_put(w->out, parts[i]);
+        n++;
+    }
+    sim_text_put(w->out, n ? "\n" : "");
+}
+
+/* It has two lines, and only the signs that are our own. */
+static void put_story_legend(writer *w)
+{
+    const char *const parts[] = {
+        w->legend & MARKUP_ENTRIES ? "__**index@term**__ = committed" : NULL,
+        w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,
+        w->all.has_leaders ? "green bar = leader" : NULL,
+        w->s->t->imported ? NULL : "routine messages are folded",
+    };
+    put_caption(w, parts, sizeof parts / sizeof *parts);
+}
+
 static void put_legend(writer *w)
 {
-    const char *dashed = w->s->options.story ? "dashed arrow = reply" : "dashed arrow = votes";
     const char *const parts[] = {
         w->legend & MARKUP_ENTRIES ? "__**index@term**__ = committed" : NULL,
         w->legend & MARKUP_ENTRIES ? "(index@term) = not known by its node to be committed"
@@ -314,24 +339,13 @@ static void put_legend(writer *w)
         w->legend & MARKUP_EVIDENCE ? "red entry = evidence" : NULL,
         w->all.has_leaders ? "green bar = leader" : NULL,
         w->all.has_outages ? "red bar = the client is not served" : NULL,
-        w->all.has_votes ? dashed : NULL,
+        w->all.has_votes ? "dashed arrow = votes" : NULL,
         w->all.has_copies ? "arrow = delivered" : NULL,
         w->all.has_losses ? "line to × = dropped or held" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
         w->all.has_pale ? "gray = did not lead to the failure" : NULL,
-        w->s->options.story && !w->s->t->imported
-            ? "routine messages are folded, and ~--messages draws all"
-            : NULL,
     };
-    size_t n = 0;
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-        if (!parts[i])
-            continue;
-        sim_text_put(w->out, !n ? "caption \\nLegend: " : n % 2 ? " · " : "\\n");
-        sim_text_put(w->out, parts[i]);
-        n++;
-    }
-    sim_text_put(w->out, n ? "\n" : "");
+    put_caption(w, parts, sizeof parts / sizeof *parts);
 }
 
 static int32_t count_lines(const char *text)
@@ -373,7 +387,10 @@ static void write_section(excerpt *s, sim_text *out)
     put_participants(&w);
     sim_text_char(out, '\n');
     put_statements(&w);
-    put_legend(&w);
+    if (s->options.story)
+        put_story_legend(&w);
+    else
+        put_legend(&w);
     sim_text_put(out, "@enduml\n");
     free(w.all.at);
 }

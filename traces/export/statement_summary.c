@@ -54,7 +54,8 @@ static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t e
     sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, peers));
 }
 
-/* In a story, each peer has an arrow.  The first takes the collected sentence. */
+/* In a story, each peer has an arrow.  The first takes the collected sentence, and the others
+ * name their message. */
 static bool add_message_arrows(builder *b, const summary_row *row, int32_t hub)
 {
     bool has_arrow = false;
@@ -63,7 +64,7 @@ static bool add_message_arrows(builder *b, const summary_row *row, int32_t hub)
         if (i == hub || !peers)
             continue;
         if (has_arrow)
-            sim_text_put(&b->text, "the same");
+            sim_text_put(&b->text, row->arrows.type);
         add_arrow(b, row, hub, i);
         has_arrow = true;
     }

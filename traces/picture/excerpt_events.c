@@ -208,6 +208,15 @@ static moment *read_section(excerpt *s, const trace_event *e)
     return divider;
 }
 
+/* It expires again and again, without effect.  One that a line fires has that line's row. */
+static bool is_idle_timer_of_spare(const excerpt *s, const trace_event *timer)
+{
+    const node_state *n = &s->now[timer->node_id];
+    const bool is_fired = s->script && trace_verb(s->script_last->e) == SIM_VERB_TIMEOUT;
+    return timer->as->timer.ignored && n->outside && !n->removed && !is_fired &&
+           !s->options.all;
+}
+
 static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
                           const node_state *before)
 {
@@ -228,6 +237,10 @@ static moment *read_event(excerpt *s, const trace_event *e, sim_id node,
     case SIM_EVENT_PARTITION:
     case SIM_EVENT_HEAL:
         return read_links(s, e);
+    case SIM_EVENT_TIMER:
+        if (is_idle_timer_of_spare(s, e))
+            return NULL;
+        break;
     case SIM_EVENT_VIOLATION:
         return excerpt_add_failure(s, e);
     case SIM_EVENT_EXPECT:

@@ -2,6 +2,7 @@
 #include "traces/model/event_times.h"
 #include "traces/model/violations.h"
 #include "traces/picture/excerpt_parts.h"
+#include "traces/picture/figure.h"
 #include "traces/text/harm.h"
 
 #include <string.h>
@@ -46,7 +47,10 @@ void excerpt_add_reasons(excerpt *s, const trace_event *e)
         /* Beside the margin, the bare duration of a row would read as a point in time. */
         const bool lasts = x->is_row && x->text[2] != ' ';
         sim_text line = sim_text_formatted("%s%s", lasts ? "for" : "", x->in_ms + lasts);
-        band = say_reason(s, band, e, heading, trace_times_in_ms(s->t, &s->arena, line.at));
+        const char *words = trace_times_in_ms(s->t, &s->arena, line.at);
+        /* The author reads the text in a terminal. */
+        band = say_reason(s, band, e, heading,
+                          s->has_rows_of_text ? words : figure_without_advice(s, words));
         sim_text_free(&line);
     }
 }

@@ -139,6 +139,30 @@ static size_t citation_bytes(const char *text)
     return (size_t)((*list_end == ')' ? list_end : at + digits) - text);
 }
 
+/* What takes the place of " since event 12": its time, if the picture has times. */
+static const char *since_words(excerpt *s, const char *citation)
+{
+    static const char lead[] = SINCE "event ";
+    const trace_event *e =
+        sim_starts_with(citation, lead)
+            ? trace_event_numbered(s->t, strtoull(citation + strlen(lead), NULL, 10))
+            : NULL;
+    if (!e || s->hides_time || s->options.medium || s->t->imported)
+        return SINCE "an earlier step";
+    return words_join(&s->arena, SINCE, words_number(&s->arena, e->at_us / 1000), " ms", NULL);
+}
+
+const char *figure_without_advice(excerpt *s, const char *text)
+{
+    const char *advice = strstr(text, "; try `");
+    if (!advice)
+        advice = strstr(text, "; add `");
+    if (!advice)
+        return text;
+    return words_join(&s->arena, sim_arena_text(&s->arena, text, (size_t)(advice - text)), ".",
+                      NULL);
+}
+
 const char *figure_without_numbers(excerpt *s, const char *text)
 {
     sim_text out = sim_text_of("");
@@ -147,8 +171,7 @@ const char *figure_without_numbers(excerpt *s, const char *text)
         sim_text_add(&out, text, !bytes);
         sim_text_put(&out, bytes && sim_starts_with(text, UNTIL) ? UNTIL "a later step" : "");
         sim_text_put(&out, bytes && sim_starts_with(text, BECAUSE) ? BECAUSE "a step" : "");
-        sim_text_put(&out,
-                     bytes && sim_starts_with(text, SINCE) ? SINCE "an earlier step" : "");
+        sim_text_put(&out, bytes && sim_starts_with(text, SINCE) ? since_words(s, text) : "");
         text += bytes ? bytes : 1;
     }
     return sim_arena_keep(&s->arena, &out);

@@ -24,5 +24,8 @@ void figure_add_columns(excerpt *s);
 
 /* "n2 is down (line 6)." becomes "n2 is down." */
 const char *figure_without_numbers(excerpt *s, const char *text);
+/* The reader of a picture is not its author, and can try nothing.  So "No timer fires; try
+ * `advance`." becomes "No timer fires." */
+const char *figure_without_advice(excerpt *s, const char *text);
 
 #endif

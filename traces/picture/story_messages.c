@@ -13,8 +13,8 @@ enum { REACTION_EVENTS = 128 }; /* after a delivery, among which its reaction is
 
 /* ---- the message ---- */
 
-/* The pieces of an arrow's label in the full diagram, for all messages of the episode. */
-static pieces label_of(const teller *w)
+/* The moment that the full diagram would have for all messages of the episode. */
+static moment arrival_of(const teller *w)
 {
     const trace_episode_message *told = w->x->message;
     message *copies = sim_arena_take(w->a, told->ends_n * sizeof *copies);
@@ -22,7 +22,13 @@ static pieces label_of(const teller *w)
         copies[i] = *excerpt_message(w->s, told->ends[i]);
         copies[i].next_received = i + 1 < told->ends_n ? &copies[i + 1] : NULL;
     }
-    const moment arrival = {.received = copies, .received_last = &copies[told->ends_n - 1]};
+    return (moment){.received = copies, .received_last = &copies[told->ends_n - 1]};
+}
+
+/* The pieces of an arrow's label in the full diagram. */
+static pieces label_of(const teller *w)
+{
+    const moment arrival = arrival_of(w);
     pieces label = {0};
     message_words(w->s, &arrival, &label);
     return label;
@@ -122,6 +128,7 @@ void story_draw_message(const teller *w)
     const trace_episode_message *told = w->x->message;
     const trace_event *end = told->ends[0];
     summary_row *row = w->row;
+    row->arrows.type = trace_envelope_of(end)->type;
     row->arrows.lost = end->kind == SIM_EVENT_DROP;
     row->arrows.inward = row->arrows.dashed = trace_envelope_of(end)->reply;
     row->look = row->arrows.lost ? LOOK_TROUBLE : message_look(end);
@@ -200,11 +207,15 @@ void story_tell_message(const teller *w)
             JOIN(w, "· ", end->node, refuses ? " refuses it: \"" : " ignores it: \"",
                  trace_scripted_reason(end), "\""));
     } else if (end->as->message.ignored) {
+        moment arrival = arrival_of(w);
+        arrival.ignored = end->as->message.ignored;
         say(w, LOOK_PLAIN,
-            JOIN(w, "· ", end->node, told->ends_n > 1 ? " ignores them" : " ignores it"));
+            JOIN(w, "· ", end->node, told->ends_n > 1 ? " ignores them: " : " ignores it: ",
+                 message_why_ignored(w->s, &arrival)));
     } else if (told->ends_n == 1) {
         const bool has_reacted = say_reaction(w, end);
-        if (!has_reacted && !told->has_effect && !m->reply && is_about_log && !w->s->t->foreign)
+        const bool is_futile = !has_reacted && !told->has_effect && !told->is_only_answered;
+        if (is_futile && !m->reply && is_about_log && !w->s->t->foreign)
             say(w, LOOK_PLAIN, JOIN(w, "· ", end->node, " keeps its term and its log"));
     }
     if (is_fate_shared)

@@ -20,7 +20,6 @@ typedef enum legend_item {
     VOTES,
     COPIES,
     CRASH,
-    STOP,
     NO_ARRIVAL,
     DOT,
     CIRCLE,
@@ -37,7 +36,6 @@ typedef enum legend_item {
     UNCOMMITTED,
     COMMITTED,
     ONE_WAY,
-    REPLIES,
     FOLDED,
     FOLDED_BRIEFLY,
     LOAD_OMITTED,
@@ -61,7 +59,6 @@ static const char *const texts[LEGEND_ITEMS] = {
     [VOTES] = "dashed arrow: votes",
     [COPIES] = "arrow: delivered",
     [CRASH] = "×: crash",
-    [STOP] = "×: stop",
     [NO_ARRIVAL] = "line to ×: dropped or held",
     [DOT] = "dot: involved",
     [CIRCLE] = "circle: recovery or setting",
@@ -78,17 +75,21 @@ static const char *const texts[LEGEND_ITEMS] = {
     [UNCOMMITTED] = "faint: not committed",
     [COMMITTED] = "underlined: committed",
     [ONE_WAY] = "››: only this way works",
-    [REPLIES] = "dashed arrow: reply",
     [FOLDED] = STORY_LEGEND,
     [FOLDED_BRIEFLY] = "routine messages are folded",
     [LOAD_OMITTED] = "the load's later requests are left out",
 };
 
-/* The words of its row explain such a sign, or a Raft engineer knows it.  A slide omits these.
+/* The words of its row explain such a sign, or a Raft engineer knows it.  A story omits these.
  */
-static const legend_item familiar[] = {LEADER,  CANDIDATE, FOLLOWER, DOWN,       GROUP, TERM,
-                                       STOP,    REPLIES,   COPIES,   NO_ARRIVAL, DOT,   CIRCLE,
-                                       STOPPED, FAULT,     READ,     SNAPSHOT,   FACT};
+static const legend_item familiar[] = {
+    LEADER, CANDIDATE, FOLLOWER, DOWN,  GROUP, TERM,     CRASH, VOTES,   COPIES, NO_ARRIVAL,
+    DOT,    CIRCLE,    STOPPED,  FAULT, READ,  SNAPSHOT, FACT,  NO_TERM, GONE};
+/* A story omits as many of these, in this order, as it must to fit its lines. */
+static const legend_item dispensable[] = {HARMFUL,     PAUSED,       REMOVED,   LEARNER,
+                                          SPARE,       UNKNOWN_ROLE, CUT_LINK,  ONE_WAY,
+                                          UNCOMMITTED, EVIDENCE,     COMMITTED, VARIANT};
+enum { STORY_LINES_MAX = 2 };
 
 static void find_lifelines(const layout *l, const node_state *columns, bool *has)
 {
@@ -128,7 +129,7 @@ static void find_sign(const layout *l, const row_sign *sign, bool *has)
     if (kind == SIGN_DOT)
         has[strcmp(sign->css, "b") == 0 ? CIRCLE : DOT] = true;
     has[GONE] |= sign->box == BOX_GONE;
-    has[l->s->options.story ? STOP : CRASH] |= kind == SIGN_CROSS;
+    has[CRASH] |= kind == SIGN_CROSS;
     if (kind == SIGN_RING)
         has[*sign->text == '!' ? HARMFUL : FACT] = true;
     if (kind == SIGN_BOX) {
@@ -144,9 +145,7 @@ static void find_row(const layout *l, const moment *m, bool *has)
     find_sign(l, &row->sign, has);
     if (row->kind == ROW_LOGS)
         find_logs(l, row->after, has);
-    if (row->arrows.peers && l->s->options.story && !row->arrows.lost)
-        has[row->arrows.dashed ? REPLIES : COPIES] = true;
-    else if (row->arrows.peers)
+    if (row->arrows.peers)
         has[row->arrows.lost ? NO_ARRIVAL : row->arrows.inward ? VOTES : COPIES] = true;
     has[CANDIDATE] |= row->look == LOOK_CANDIDATE;
 }
@@ -186,6 +185,15 @@ static bool has_one_way_cut(const layout *l, int32_t from, int32_t to)
     return false;
 }
 
+static void shorten_for_story(const layout *l, bool *has)
+{
+    for (size_t i = 0; i < sizeof familiar / sizeof *familiar; i++)
+        has[familiar[i]] = false;
+    for (size_t i = 0; i < sizeof dispensable / sizeof *dispensable; i++)
+        if (draw_items(l, has, NULL, 0) > STORY_LINES_MAX * summary_line(l))
+            has[dispensable[i]] = false;
+}
+
 int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text *o, int32_t y)
 {
     bool has[LEGEND_ITEMS] = {false};
@@ -204,8 +212,7 @@ int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text 
     if (l->s->options.story && !l->s->t->imported)
         has[l->compact ? FOLDED_BRIEFLY : FOLDED] = true;
     has[LOAD_OMITTED] = l->s->has_told_load && (size_t)l->rows_n < l->s->moments.n;
-    if (l->s->options.story && layout_is_slide(l))
-        for (size_t i = 0; i < sizeof familiar / sizeof *familiar; i++)
-            has[familiar[i]] = false;
+    if (l->s->options.story)
+        shorten_for_story(l, has);
     return draw_items(l, has, o, y);
 }

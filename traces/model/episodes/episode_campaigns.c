@@ -198,7 +198,11 @@ void episode_add_failed_campaign(episode_survey *s, const trace_campaign *c)
     for (int i = 0; i < TRACE_SETBACK_COUNT; i++)
         episode->term.setbacks[i] |= result.setbacks[i];
     if (!c->term) {
-        episode->term.pre_votes++;
+        const bool has_unknown_term = c->began->origin && c->began->origin->term_unknown &&
+                                      c->began->kind == SIM_EVENT_ROLE &&
+                                      c->began->as->role.to == SIM_CANDIDATE;
+        if (!has_unknown_term)
+            episode->term.pre_votes++;
         return;
     }
     /* Candidates can split the votes without hearing each other, as in a partition. */

@@ -272,9 +272,19 @@ static void read_removal(episode_survey *s, const trace_event *e, sim_entry_id f
 
 /* ---- snapshots ---- */
 
+/* Whether a story tells an answer of the node below this place. */
+static bool has_answered_since(const episode_survey *s, size_t place, sim_id node)
+{
+    for (size_t i = place; s->story && i < s->out->n; i++)
+        if (s->out->at[i].kind == TRACE_EPISODE_OUTCOME && s->out->at[i].first->node_id == node)
+            return true;
+    return false;
+}
+
 /* Tells that a snapshot has arrived at a node, or that the node has installed it.  A log may go
  * on between the two, so the arrival keeps an episode of its own if a turning point or another
- * episode of the node (see `acted`) comes between them. */
+ * episode of the node (see `acted`) comes between them, or an answer that it may have caused.
+ */
 static void read_install(episode_survey *s, const trace_event *e, bool has_only_arrived)
 {
     follower *f = &s->copies->followers[e->node_id];
@@ -287,7 +297,8 @@ static void read_install(episode_survey *s, const trace_event *e, bool has_only_
     if (arrival && !has_only_arrived) {
         const bool follows_at_once =
             s->acted[e->node_id] == f->arrival && episode_if_open(s, f->arrival) &&
-            arrival->log.added.last.index == e->as->snapshot.last.index;
+            arrival->log.added.last.index == e->as->snapshot.last.index &&
+            !has_answered_since(s, f->arrival, e->node_id);
         arrival->is_removed = follows_at_once;
         joined = *arrival;
         sender = follows_at_once ? arrival->node : 0; /* only one of the two names it */

@@ -6,12 +6,14 @@
  *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
  *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
  *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
- *     lost       a request of the script has caused it, and still waits at the next fault
- *     outdated   it is an append or a snapshot of a term that its receiver has left
+ *     lost       a request of the script has caused it, and is delayed or waits at the next
+ * fault answered   its reply has an episode, and no other episode shows the entries that it
+ * brings outdated   it is an append or a snapshot of a term that its receiver has left
  *
  * A run with a load has too many of the following, so they count only in other runs:
  *
- *     refusal    it is a reply that says no
+ *     refusal    it is a reply that says no, and is not ignored
+ *     lossy      a lossy link takes it while such a delayed request waits
  *     disk       it acknowledges entries while some disk is slow or held
  *     rare       it is no vote, append or snapshot, and no reply to one, such as TimeoutNow
  *     campaign   it belongs to a campaign that fails, or asks for a vote before its sender wins
@@ -21,8 +23,8 @@
  * that causes it, in its own episode.
  *
  * A *chapter* ends at each fault, election and section.  Within one, a link shows each kind of
- * message once and counts the others, unless they are named or evidence.  A loss to a cut also
- * counts the later ones of its kind that have no episode, for as long as that cut lasts. */
+ * message once and counts the others, unless they are named or evidence.  A loss also counts
+ * the later ones of its kind that have no episode, for as long as the link's fault lasts. */
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/memory.h"
@@ -30,6 +32,7 @@
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/event_times.h"
 #include "traces/model/message_fields.h"
+#include "traces/model/replies.h"
 #include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
@@ -59,9 +62,11 @@ typedef struct message_survey {
     campaign_part *parts;              /* by the position of a send */
     size_t *campaigns;                 /* the same: the place of its failed campaign, or 0 */
     bool *was_held;                    /* by the position of a send */
-    trace_episode_message **told;      /* by the seq of a delivery or a drop; or NULL */
-    const trace_event *next_fault;     /* the first after the event that was last asked about */
-    size_t chapter;                    /* the place of the episode that begins it */
+    bool *brings_news;             /* by the seq of a delivery: an episode shows its entries */
+    const trace_event *delay_end;  /* the answer to the latest delayed request, or NULL */
+    trace_episode_message **told;  /* by the seq of a delivery or a drop; or NULL */
+    const trace_event *next_fault; /* the first after the event that was last asked about */
+    size_t chapter;                /* the place of the episode that begins it */
     size_t places_seen;
     sim_pool *pool;
     sim_map kinds; /* of told_kind */
@@ -184,21 +189,49 @@ static const trace_event *fault_after(const episode_survey *s, const trace_event
     return *next;
 }
 
+/* The request that the causes of the event lead back to, or NULL. */
+static const trace_event *request_behind(const trace *t, const trace_event *x)
+{
+    for (int i = 0; x && x->kind != SIM_EVENT_REQUEST; i++)
+        x = i == CAUSES_MAX || trace_ends_chain(t, x) ? NULL
+                                                      : trace_event_numbered(t, x->cause);
+    return x;
+}
+
+/* The script's request that has caused the lost message, or NULL. */
+static const trace_event *request_of_loss(const episode_survey *s, const trace_event *drop)
+{
+    const trace_event *x = request_behind(s->t, trace_send_of(s->t, drop));
+    return x && !trace_load_of(s->t, x) && request_record_of(s->model, x) ? x : NULL;
+}
+
+/* The answer to the lost message's request, if that had to wait for a message that something
+ * else has caused, such as a heartbeat; else NULL. */
+static const trace_event *delayed_answer(const episode_survey *s, const trace_event *drop)
+{
+    const trace_event *request = request_of_loss(s, drop);
+    const trace_event *answer = request ? request_record_of(s->model, request)->outcome : NULL;
+    return answer && answer->at_us > drop->at_us && !request_behind(s->t, answer) ? answer
+                                                                                  : NULL;
+}
+
+static bool is_lost_during_delay(const episode_survey *s, const trace_event *drop)
+{
+    return drop->as->message.drop == SIM_DROP_LOSSY && !s->has_load && !s->story->is_brief &&
+           s->messages->delay_end && drop < s->messages->delay_end;
+}
+
 static bool leaves_request_waiting(const episode_survey *s, const trace_event *drop)
 {
-    const trace_event *x = trace_send_of(s->t, drop);
-    for (int i = 0; x && x->kind != SIM_EVENT_REQUEST; i++)
-        x = i == CAUSES_MAX || trace_ends_chain(s->t, x) ? NULL
-                                                         : trace_event_numbered(s->t, x->cause);
-    const request_record *r =
-        x && !trace_load_of(s->t, x) ? request_record_of(s->model, x) : NULL;
-    if (!r)
+    const trace_event *x = request_of_loss(s, drop);
+    if (!x)
         return false;
+    const request_record *r = request_record_of(s->model, x);
     const bool is_answered = r->outcome && r->outcome < drop;
     if (is_answered && trace_envelope_of(drop)->head.to == x->node_id)
         return false; /* its node no longer waits for anything */
     return !r->outcome || r->outcome->as->request.status != SIM_STATUS_OK ||
-           fault_after(s, drop) < r->outcome;
+           fault_after(s, drop) < r->outcome || delayed_answer(s, drop);
 }
 
 static void mark_part(const episode_survey *s, const trace_event *send, campaign_part part)
@@ -241,6 +274,10 @@ static void mark_campaigns(const episode_survey *s)
 static bool matters(const episode_survey *s, const trace_event *e)
 {
     const trace_envelope *m = trace_envelope_of(e);
+    const bool is_ignored = e->kind == SIM_EVENT_DELIVER && e->as->message.ignored;
+    if (is_ignored && is_refusal(m) && !is_tampered_with(s, e) &&
+        !trace_send_of(s->t, e)->as->message.scripted)
+        return false;
     if (s->messages->parts[m->send] != PART_ROUTINE)
         return true;
     if (!s->has_load && m->rpc == TRACE_RPC_OTHER && !(m->reply && s->story->is_brief))
@@ -253,6 +290,7 @@ static bool matters(const episode_survey *s, const trace_event *e)
         return !s->has_load || e->as->message.drop == SIM_DROP_CORRUPT;
     if (e->kind == SIM_EVENT_DROP)
         return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e) ||
+               is_lost_during_delay(s, e) ||
                (!s->has_load && !s->story->is_brief && is_refusal(m));
     if (is_tampered_with(s, e) || (!s->story->is_brief && is_outdated(s, e)))
         return true;
@@ -301,9 +339,61 @@ static trace_episode_message facts_of(const episode_survey *s, const trace_event
     };
 }
 
+/* ---- the requests of replies ---- */
+
+/* The delivery of the request that this message answers; NULL if there is none, or it is
+ * unknown. */
+static const trace_event *request_of_reply(const episode_survey *s, const trace_event *e)
+{
+    if (!s->wanted || !trace_envelope_of(e)->reply)
+        return NULL;
+    const trace_event *request = trace_model_request(s->model, e);
+    return request && !s->messages->brings_news[request->seq] ? request : NULL;
+}
+
+/* The reply has an episode, so the next reading gives its request one. */
+static void want_request(const episode_survey *s, const trace_event *reply)
+{
+    const trace_event *request = request_of_reply(s, reply);
+    if (!request || s->wanted->told_by[request->seq] == request->seq)
+        return;
+    s->wanted->told_by[request->seq] = request->seq;
+    s->wanted->has_grown |= !s->messages->told[request->seq];
+}
+
+/* The message counts the reply, so the episode of its own request counts the reply's. */
+static void count_reply(const episode_survey *s, trace_episode_message *message,
+                        const trace_event *reply)
+{
+    const trace_event *request = request_of_reply(s, reply);
+    if (!request || s->wanted->told_by[request->seq])
+        return;
+    for (uint32_t i = 0; i < message->ends_n; i++) {
+        const trace_event *first = request_of_reply(s, message->ends[i]);
+        if (first && first < request && first->node_id == request->node_id &&
+            trace_same_type(trace_envelope_of(first), trace_envelope_of(request))) {
+            s->wanted->told_by[request->seq] = first->seq;
+            s->wanted->has_grown = true;
+        }
+    }
+}
+
+static uint64_t teller_of(const episode_survey *s, const trace_event *e)
+{
+    return s->wanted ? s->wanted->told_by[e->seq] : 0;
+}
+
+static bool is_wanted(const episode_survey *s, const trace_event *e)
+{
+    return teller_of(s, e) == e->seq;
+}
+
+/* ---- the messages of one episode ---- */
+
 static void add_end(const episode_survey *s, trace_episode_message *message,
                     const trace_event *e)
 {
+    want_request(s, e);
     message->peers |= sim_one(peer_of(trace_envelope_of(e)));
     message->ends[message->ends_n++] = e;
     s->messages->told[e->seq] = message;
@@ -338,7 +428,8 @@ static bool has_told_answers(const episode_survey *s, const trace_event *first,
     const campaign_part part = s->messages->parts[trace_envelope_of(e)->send];
     if (part != s->messages->parts[trace_envelope_of(first)->send])
         return false;
-    return part != PART_ROUTINE || (is_outdated(s, first) && is_outdated(s, e));
+    return part != PART_ROUTINE || (is_outdated(s, first) && is_outdated(s, e)) ||
+           (is_wanted(s, first) && is_wanted(s, e));
 }
 
 /* Whether the words of the message are true of this one too, which has another peer. */
@@ -351,15 +442,18 @@ static bool can_share(const episode_survey *s, const trace_episode_message *mess
         sim_has(message->peers, peer_of(m)) || first->kind != e->kind ||
         !have_same_fields(trace_envelope_of(first), m))
         return false;
+    /* A message that the script has handled has words of its own, and so has a late one. */
+    const trace_episode_message own = facts_of(s, e);
+    if (is_tampered_with(s, first) || is_tampered_with(s, e) ||
+        message->has_waited_for_disk != own.has_waited_for_disk ||
+        !sim_equals(trace_or_empty(trace_scripted_reason(trace_send_of(s->t, first))),
+                    trace_or_empty(trace_scripted_reason(trace_send_of(s->t, e)))))
+        return false;
     if (e->kind == SIM_EVENT_DROP)
         return first->as->message.drop == e->as->message.drop;
-    /* A late message has words of its own. */
-    const trace_episode_message own = facts_of(s, e);
-    const bool is_plain = !is_tampered_with(s, first) && !is_tampered_with(s, e) &&
-                          !message->outlasted && !own.outlasted && !message->is_late &&
-                          !own.is_late;
+    const bool is_plain =
+        !message->outlasted && !own.outlasted && !message->is_late && !own.is_late;
     return is_plain && (m->reply || has_told_answers(s, first, e)) &&
-           message->has_waited_for_disk == own.has_waited_for_disk &&
            message->is_reason_told == own.is_reason_told &&
            sim_equals(trace_or_empty(first->as->message.ignored),
                       trace_or_empty(e->as->message.ignored));
@@ -449,8 +543,9 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
     const sim_message *head = &trace_envelope_of(e)->head;
     const size_t chapter = chapter_of(s);
     told_kind *kind = kind_of(s, e);
-    if (!stands_alone && kind->message && kind->chapter == chapter) {
+    if (!stands_alone && !is_wanted(s, e) && kind->message && kind->chapter == chapter) {
         kind->message->more++;
+        count_reply(s, kind->message, e);
         return;
     }
     kind->message = tell(s, e, stands_alone);
@@ -458,21 +553,39 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
     kind->link_fault = *episode_link(s, head->from, head->to);
 }
 
-/* For a message that a cut takes, and that does not matter otherwise. */
+/* For a message that a cut or a lossy link takes, and that does not matter otherwise. */
 static void read_routine_loss(episode_survey *s, const trace_event *drop)
 {
     const sim_message *head = &trace_envelope_of(drop)->head;
     told_kind *kind = kind_of(s, drop);
     if (kind->message && kind->link_fault == *episode_link(s, head->from, head->to)) {
         kind->message->more++;
+        count_reply(s, kind->message, drop);
         return;
     }
-    if (s->has_load || s->story->is_brief ||
+    if (s->has_load || s->story->is_brief || drop->as->message.drop != SIM_DROP_CUT ||
         sim_has(s->messages->cut_before[head->from], head->to))
         return;
     kind->message = tell(s, drop, /*stands_alone=*/false);
     kind->chapter = SIZE_MAX;
     kind->link_fault = *episode_link(s, head->from, head->to);
+}
+
+/* For a request that does not matter by itself. */
+static void read_answered_request(episode_survey *s, const trace_event *e)
+{
+    if (is_wanted(s, e))
+        tell(s, e, /*stands_alone=*/false)->is_only_answered = true;
+    else if (s->messages->told[teller_of(s, e)])
+        s->messages->told[teller_of(s, e)]->more++;
+}
+
+static void note_news(const episode_survey *s, const trace_event *append)
+{
+    const trace_event *delivery = trace_delivery_behind(s->t, append);
+    for (uint32_t i = 0; delivery && i < append->as->append.n; i++)
+        s->messages->brings_news[delivery->seq] |=
+            episode_is_news(&append->as->append.entries[i]);
 }
 
 static void note_event(episode_survey *s, const trace_event *e)
@@ -489,6 +602,8 @@ static void note_event(episode_survey *s, const trace_event *e)
         survey->nodes[e->node_id].disk_released = e;
     if (e->kind == SIM_EVENT_TERM || steps_down)
         survey->nodes[e->node_id].outdated = e;
+    if (e->kind == SIM_EVENT_APPEND)
+        note_news(s, e);
     const bool is_write = e->kind == SIM_EVENT_DISK && e->as->disk.write;
     if (is_write || e->kind == SIM_EVENT_SNAPSHOT ||
         e->delta->changed & ~(uint32_t)SIM_STATE_LEADER)
@@ -506,25 +621,37 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
         return;
     if (e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_SCRIPT) {
         note_vote(s, e); /* it has an episode of episode_faults.c */
+        want_request(s, e);
         return;
     }
     const sim_message *head = &trace_envelope_of(e)->head;
-    if (!head->from || !head->to || head->from == head->to ||
+    if (!head->from || !head->to || head->from == head->to || e->as->message.hidden ||
         trace_send_of(s->t, e)->as->message.hidden)
         return;
     const bool stands_alone = is_named(s->t, e) || is_evidence(s->story->focus, e);
     const bool is_cut = e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_CUT;
+    const bool is_lossy = e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_LOSSY;
+    const trace_event *answer = is_lossy ? delayed_answer(s, e) : NULL;
+    if (answer && (!s->messages->delay_end || answer > s->messages->delay_end))
+        s->messages->delay_end = answer;
     if (stands_alone || matters(s, e))
         tell_or_count(s, e, stands_alone);
-    else if (is_cut)
+    else if (is_cut || is_lossy)
         read_routine_loss(s, e);
+    else if (teller_of(s, e))
+        read_answered_request(s, e);
     if (is_cut)
         s->messages->cut_before[head->from] |= sim_one(head->to);
 }
 
+bool episode_has_told(const episode_survey *s, const trace_event *delivery)
+{
+    return s->messages && delivery && s->messages->told[delivery->seq];
+}
+
 void episode_note_effect(episode_survey *s, const trace_event *delivery)
 {
-    if (s->messages && delivery && s->messages->told[delivery->seq])
+    if (episode_has_told(s, delivery))
         s->messages->told[delivery->seq]->has_effect = true;
 }
 
@@ -586,6 +713,7 @@ void episode_begin_messages(episode_survey *s)
     const size_t n = (size_t)s->t->events_n + 1;
     s->messages = sim_alloc(sizeof *s->messages);
     s->messages->was_held = sim_alloc(n * sizeof(bool));
+    s->messages->brings_news = sim_alloc(n * sizeof(bool));
     s->messages->told =
         (trace_episode_message **)sim_alloc(n * sizeof(trace_episode_message *));
     s->messages->next_fault = s->t->events;
@@ -605,6 +733,7 @@ void episode_end_messages(episode_survey *s)
     free(s->messages->parts);
     free(s->messages->campaigns);
     free(s->messages->was_held);
+    free(s->messages->brings_news);
     free((void *)s->messages->told);
     free(s->messages);
     s->messages = NULL;

@@ -20,6 +20,7 @@
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/message_fields.h"
 #include "traces/model/requests/entry_members.h"
+#include "traces/model/typed_fields.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -83,6 +84,14 @@ static followed_entry *entry_of(const write_survey *w, const trace_event *append
 
 /* ---- outcomes ---- */
 
+static bool asks_for_lease(const trace_event *request)
+{
+    const char *command = request->as->request.command;
+    size_t bytes;
+    const char *query = trace_read_query(command, &bytes);
+    return query != command && strstr(query + bytes, "lease") != NULL;
+}
+
 /* Adds a REQUEST or an OUTCOME about the request `is`. */
 static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
                                 const trace_event *e, trace_request_kind request_kind,
@@ -97,6 +106,8 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
             (sim_id)(trace_node_index(&s->t->header, leader, strlen(leader)) + 1);
     }
     added->asked.kind = request_kind;
+    added->asked.has_lease =
+        request_kind == TRACE_REQUEST_READ && is.request && asks_for_lease(is.request);
     added->asked.first = added->asked.last = is;
     return added;
 }

@@ -23,6 +23,17 @@ static const trace_event *adoption_of(const trace *t, const trace_event *append,
     return NULL;
 }
 
+bool entry_members_hold_at_once(const trace *t, const trace_event *append, uint32_t item)
+{
+    const uint64_t index = append->as->append.index + item;
+    const trace_event *adoption = adoption_of(t, append, index);
+    for (const trace_event *e = append; adoption && e < adoption; e++)
+        if (e->node_id == append->node_id && e->kind == SIM_EVENT_COMMIT &&
+            e->delta->commit >= index)
+            return false;
+    return adoption != NULL;
+}
+
 typedef enum source { IN_TEXT, KNOWN, REQUESTED } source;
 
 static source find_members(const trace *t, const trace_event *append, uint32_t item,
@@ -62,7 +73,7 @@ bool entry_members_put(const trace *t, const trace_event *append, uint32_t item,
     const source found = find_members(t, append, item, &members);
     if (found != IN_TEXT)
         sim_text_format(out, "%s%s%s%s", quote, trace_or_empty(members.at), quote,
-                        found == REQUESTED ? " (requested)" : "");
+                        found == REQUESTED ? " " ENTRY_MEMBERS_REQUESTED : "");
     sim_text_free(&members);
     return found != IN_TEXT;
 }

@@ -9,6 +9,8 @@
 #define TRACES_MODEL_ENTRY_MEMBERS_H
 #include "traces/trace.h"
 
+#define ENTRY_MEMBERS_REQUESTED "(requested)"
+
 /* Appends the members of entry `item` of an APPEND event of the trace: `n1 n2`, between two
  * `quote`s, and then ` (requested)` if no more is known.  False: it appended nothing, because
  * the entry is no configuration, or its own text is the best there is. */
@@ -17,5 +19,7 @@ bool entry_members_put(const trace *t, const trace_event *append, uint32_t item,
 /* The same for the entry in a server's log at the model's moment, in double quotes. */
 bool entry_members_put_stored(const trace_model *m, sim_id node, sim_entry_id id,
                               sim_text *out);
+/* Whether the server that appends this configuration adopts it before it commits it. */
+bool entry_members_hold_at_once(const trace *t, const trace_event *append, uint32_t item);
 
 #endif
