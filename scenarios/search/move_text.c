@@ -1,8 +1,9 @@
 /* move_text.c - writes moves as scenario text. */
-#include "scenarios/search/probes.h"
+#include "scenarios/search/moves.h"
 #include "sim/base/digits.h"
 #include "sim/builds.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -38,6 +39,26 @@ const char *search_write_of(const search_workload *workload, const search_move *
     for (size_t n = strlen(workload->stem); n; n--)
         *--start = workload->stem[n - 1];
     return start;
+}
+
+bool search_wait_is_variable(search_verb probe)
+{
+    return probe == MOVE_PROBE_WRITE || probe == MOVE_PROBE_CATCH_UP ||
+           probe == MOVE_PROBE_FOLLOW || probe == MOVE_PROBE_LEAVE_JOINT ||
+           probe == MOVE_PROBE_FINISH || probe == MOVE_PROBE_PROPOSE ||
+           probe == MOVE_PROBE_ADD || search_is_change_probe(probe);
+}
+
+sim_us search_probe_time(const search_move *probe)
+{
+    enum { STAY_US = 700000 };
+    const search_verb verb = probe->verb;
+    assert(search_is_probe(verb));
+    if (search_wait_is_variable(verb))
+        return probe->amount ? (sim_us)probe->amount : SEARCH_MINUTE;
+    if (verb == MOVE_PROBE_STAY || verb == MOVE_PROBE_REJOIN)
+        return probe->amount ? (sim_us)probe->amount : STAY_US;
+    return verb == MOVE_PROBE_TRANSFER ? SEARCH_SECOND : 5 * SEARCH_SECOND;
 }
 
 static void write_range(sim_range range, sim_text *out)

@@ -100,26 +100,6 @@ static bool elections_are_quick(const sim *t)
            10 * search_hop_time(t, o) <= o->election_timeout.high - o->election_timeout.low;
 }
 
-bool search_wait_is_variable(search_verb probe)
-{
-    return probe == MOVE_PROBE_WRITE || probe == MOVE_PROBE_CATCH_UP ||
-           probe == MOVE_PROBE_FOLLOW || probe == MOVE_PROBE_LEAVE_JOINT ||
-           probe == MOVE_PROBE_FINISH || probe == MOVE_PROBE_PROPOSE ||
-           probe == MOVE_PROBE_ADD || search_is_change_probe(probe);
-}
-
-sim_us search_probe_time(const search_move *probe)
-{
-    enum { STAY_US = 700000 };
-    const search_verb verb = probe->verb;
-    assert(search_is_probe(verb));
-    if (search_wait_is_variable(verb))
-        return probe->amount ? (sim_us)probe->amount : SEARCH_MINUTE;
-    if (verb == MOVE_PROBE_STAY || verb == MOVE_PROBE_REJOIN)
-        return probe->amount ? (sim_us)probe->amount : STAY_US;
-    return verb == MOVE_PROBE_TRANSFER ? SEARCH_SECOND : 5 * SEARCH_SECOND;
-}
-
 sim_us search_choose_wait(const sim *t, const search_move *probe, search_patience patience)
 {
     sim_us wait = SEARCH_MINUTE;

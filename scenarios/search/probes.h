@@ -39,11 +39,6 @@ bool search_wait_is_over(const sim *t, const search_wait *wait);
 /* Whether the probe's request has an answer that its `expect` does not accept. */
 bool search_wait_is_refused(const sim *t, const search_wait *wait);
 
-/* Whether search_choose_wait() gives the probe its time, which may be shorter than a minute. */
-bool search_wait_is_variable(search_verb probe);
-/* How long the probe's text waits. */
-sim_us search_probe_time(const search_move *probe);
-
 typedef enum search_patience {
     PATIENCE_FOR_LEADER,
     PATIENCE_FOR_ELECTIONS,

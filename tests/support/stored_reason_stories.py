@@ -329,10 +329,10 @@ CASES = {
         "n1 has not told the client that a later leader replaced its entry",
     ),
     "a slow disk whose write took no time": (
-        'cluster 3; tolerant; elect n1; disk n1 n2 slow 300ms; crash n3; propose n1 "add 1" as w; '
-        "await w ok within 100ms",
+        'cluster 3; elect n1; disk n1 n2 slow 300ms; crash n3; propose n1 "add 1" as w; '
+        "sync n1; await w ok within 100ms",
         "hashicorp.so",
-        {4, 5},
+        {3, 4},
         "n2 has a slow disk",
     ),
     "a candidate whose requests arrive": (

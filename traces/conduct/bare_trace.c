@@ -175,11 +175,18 @@ static void strip_entries(trace *t, sim_event_data *as)
     as->append.members_n = 0;
 }
 
-/* Such as those of a search's moves (scenarios/search/random_watch.h). */
-static bool has_only_text(const sim_event_data *as)
+/* Such as `crash n2` or `add n4 as c`: the trace has only its text, verb, nodes and request. */
+static bool is_plain_command(const sim_event_data *as)
 {
-    return !as->command.verb && !as->command.options && !as->command.head.op &&
-           !as->command.head.links && !as->command.head.nodes;
+    return !as->command.head.op && !as->command.head.links && !as->command.head.nodes &&
+           !as->command.messages && !as->command.awaited.subject && !as->command.name &&
+           !as->command.loss && !as->command.latency && !as->command.options &&
+           !as->command.load && !as->command.every_us && !as->command.ends_load;
+}
+
+static const char *copy_text(trace *t, const char *text)
+{
+    return text ? sim_arena_string(&t->arena, text) : NULL;
 }
 
 /* Whether bare_values() can copy it, which is much faster than trace_add(). */
@@ -187,7 +194,7 @@ static bool is_simple(const sim_event *e)
 {
     if (e->kind == SIM_EVENT_NOTE)
         return !e->node && e->as.text.skipped;
-    if (e->kind == SIM_EVENT_COMMAND && has_only_text(&e->as))
+    if (e->kind == SIM_EVENT_COMMAND && is_plain_command(&e->as))
         return true;
     if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_TERM || e->kind == SIM_EVENT_VOTE ||
         e->kind == SIM_EVENT_TRUNCATE)
@@ -212,7 +219,10 @@ static const sim_event_data *bare_values(trace *t, const sim_event *e)
     if (e->kind == SIM_EVENT_COMMAND) {
         sim_event_data *as = sim_arena_take(&t->arena, bytes);
         as->command.verb_id = e->as.command.verb_id;
-        as->command.head.text = sim_arena_string(&t->arena, e->as.command.head.text);
+        as->command.head.text = copy_text(t, e->as.command.head.text);
+        as->command.verb = copy_text(t, e->as.command.verb);
+        as->command.on = copy_text(t, e->as.command.on);
+        as->command.request = copy_text(t, e->as.command.request);
         return as;
     }
     sim_event_data *as = copy(t, &e->as, bytes);

@@ -653,7 +653,8 @@ static bool is_open(lang_run *r, const lang_atom *a)
 /* NULL: the alternative holds. */
 static const lang_atom *first_failing(lang_run *r, const lang_condition *part)
 {
-    const sim_set named = named_nodes(r, part);
+    const bool needs_named = part->n > 1 || part->atoms->nodes.words & LANG_OTHERS;
+    const sim_set named = needs_named ? named_nodes(r, part) : 0;
     sim_id decider;
     for (const lang_atom *a = part->atoms; a < part->atoms + part->n; a++)
         if (unknown_nodes(r, a, named) || is_open(r, a) ||
