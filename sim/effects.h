@@ -40,9 +40,9 @@ bool sim_time_flows(const sim *t);
  * not slow, and has no latency above the default. */
 sim_us sim_write_delay(const sim *t, sim_id node);
 
-/* While time stands still, a write is durable at once.  Between these two calls, it stays pending
- * on a slow disk and on one whose ordinary latency is above the default, so that it takes its time
- * when time flows. */
+/* While time stands still, a write is durable at once.  Between these two calls, it stays
+ * pending on a slow disk and on one whose ordinary latency is above the default, so that it
+ * takes its time when time flows. */
 void sim_writes_defer(sim *t);
 typedef struct sim_deferred {
     sim_set nodes;

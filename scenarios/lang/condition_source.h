@@ -76,12 +76,14 @@ scenario_query *scenario_query_new(const char *text, const scenario_subject *sub
 /* What a line of a run would know of the lines before it. */
 typedef struct scenario_query_past {
     const char *request_name;
-    uint64_t request;      /* the number of that request */
-    uint64_t leaders_last; /* the leader's last index when the line began; UINT64_MAX: none led */
+    uint64_t request; /* the number of that request */
+    uint64_t
+        leaders_last; /* the leader's last index when the line began; UINT64_MAX: none led */
 } scenario_query_past;
-/* The condition of a line such as "await n1 leader within 5s", on a cluster whose nodes it calls
- * n1, n2 and so on.  It counts no events.  NULL if the line has a mistake. */
-scenario_query *scenario_query_of_line(const char *line, const sim *t, scenario_query_past past);
+/* The condition of a line such as "await n1 leader within 5s", on a cluster whose nodes it
+ * calls n1, n2 and so on.  It counts no events.  NULL if the line has a mistake. */
+scenario_query *scenario_query_of_line(const char *line, const sim *t,
+                                       scenario_query_past past);
 void scenario_query_free(scenario_query *q); /* NULL is fine */
 /* Call it after the source has taken the event.  `sent` and `event` count observed events.
  * Returns whether a count or the nodes of a name have changed. */

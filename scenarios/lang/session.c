@@ -233,6 +233,7 @@ sim_set scenario_session_open_writes(const scenario_session *session)
 uint64_t scenario_session_request(const scenario_session *session, const char *name)
 {
     uint32_t number = 0;
-    return lang_request_find(session->book->parser, name, &number) ? session->run->requests[number]
-                                                                   : 0;
+    return lang_request_find(session->book->parser, name, &number)
+               ? session->run->requests[number]
+               : 0;
 }

@@ -31,13 +31,13 @@ size_t scenario_book_steps_n(const scenario_book *book); /* that it has parsed *
 
 typedef struct scenario_session scenario_session;
 
-/* It lives in the cluster's memory.  The cluster may lack the last nodes of the head, if no line
- * names them.  `stop` is as for scenario_run(). */
+/* It lives in the cluster's memory.  The cluster may lack the last nodes of the head, if no
+ * line names them.  `stop` is as for scenario_run(). */
 scenario_session *scenario_session_new(scenario_book *book, sim *t, const volatile bool *stop);
 void scenario_session_free(scenario_session *session); /* before its cluster; NULL is fine */
 
 typedef struct scenario_played {
-    scenario_result result;     /* lines may follow a failed one, unless the cluster has failed */
+    scenario_result result; /* lines may follow a failed one, unless the cluster has failed */
     const char *not_applicable; /* the reason, or NULL */
     bool was_skipped;           /* by `tolerant`, or the text has a mistake */
     bool has_moved;             /* there was an event that is not the script's own */

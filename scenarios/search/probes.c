@@ -235,8 +235,9 @@ bool search_wait_longer(sim *t, const search_wait *wait)
     assert(wait->within < SEARCH_MINUTE);
     longer_wait w = {t, search_wait_condition(t, wait), sim_steps(t) + SEARCH_LONGER_STEPS};
     sim_stop_on(t, NULL);
-    const bool has_come = sim_await(t, SEARCH_MINUTE - wait->within, longer_wait_ends, &w, NULL) &&
-                          scenario_query_holds(w.awaited);
+    const bool has_come =
+        sim_await(t, SEARCH_MINUTE - wait->within, longer_wait_ends, &w, NULL) &&
+        scenario_query_holds(w.awaited);
     scenario_query_free(w.awaited);
     return has_come && !search_wait_is_refused(t, wait);
 }

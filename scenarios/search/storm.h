@@ -44,7 +44,8 @@ typedef struct search_storm_cut {
     sim_us lasted;
 } search_storm_cut;
 
-/* Appends the lines before that wait, and the two that take its place.  The text has no loop. */
+/* Appends the lines before that wait, and the two that take its place.  The text has no loop.
+ */
 void search_storm_write_cut(const char *text, search_storm_cut cut, sim_text *out);
 
 #endif

@@ -70,7 +70,8 @@ def test_a_finding_fails_again_once_its_changes_have_names(t):
     """The step of docs/reference/upgrading.md."""
     path = Path(ROOT, "tests/compat/frozen/a45fecb/killed/1/election_safety-845f2c.scenario")
     stored = path.read_text("utf-8")
-    named = re.sub(r"(?m)^ *(add|promote|demote|remove|reconfigure|leave) .*", r"\g<0> as c", stored)
+    change = r"(?m)^ *(add|promote|demote|remove|reconfigure|leave) .*"
+    named = re.sub(change, r"\g<0> as c", stored)
     bug = "--bug", "vote_twice"
     t.wavetank("run", *bug, t.scenario("stored.scenario", stored)).expect(0)
     t.wavetank("run", *bug, t.scenario("named.scenario", named)).expect(1, out="Election Safety")

@@ -22,7 +22,8 @@ typedef struct hashed_event {
 static void add_field(void *self, const sim_field *field)
 {
     const hashed_event *event = self;
-    const sim_event_value *v = sim_value_named(sim_event_table[event->kind].values, field->name);
+    const sim_event_value *v =
+        sim_value_named(sim_event_table[event->kind].values, field->name);
     if (v && (v->flags & SIM_VALUE_SEQ || v->type == SIM_TYPE_EVENTS))
         return;
     uint64_t *hash = event->hash;
@@ -38,8 +39,9 @@ static void add_field(void *self, const sim_field *field)
 static void add_event(void *self, const sim_event *e)
 {
     uint64_t *hash = self;
-    if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_NOTE ||
-        e->kind == SIM_EVENT_EXPECT || e->kind == SIM_EVENT_VIOLATION)
+    if (e->kind == SIM_EVENT_SECTION || e->kind == SIM_EVENT_COMMAND ||
+        e->kind == SIM_EVENT_NOTE || e->kind == SIM_EVENT_EXPECT ||
+        e->kind == SIM_EVENT_VIOLATION)
         return;
     *hash = sim_hash_mix(sim_hash_mix(sim_hash_mix(*hash, e->kind), e->node), e->at);
     hashed_event event = {hash, e->kind};
