@@ -79,9 +79,9 @@ ROWS = {
                  ("transfer", "skipped"), ("search", "passed")],
         output=("fails.scenario:3:", "expect n1 term 7", "there is no node 'n9'",
                 "the engine 'my-tests' cannot")),
-    "lines_that_never_ran": Row(
+    "lines_that_did_not_complete": Row(
         files={"x.scenario": "cluster 3\ntolerant\nrestart n1\n"}, only="x",
-        results=[("x", "passed")], output=("line 3 never ran",)),
+        results=[("x", "passed")], output=("line 3 did not complete",)),
     "waivers": Row(
         files={"x.scenario": 'cluster 3\noption waive "commit_falls"\n'},
         variables={"WAVETANK_WAIVE": "two_votes term_led_twice"},
@@ -194,9 +194,9 @@ def texts_in_found(project):
             for path in (project.folder / "found").rglob("*") if path.is_file()}
 
 
-# The runners of Go, Python and Java once hid the lines that never ran.
+# The runners of Go, Python and Java once hid the lines that did not complete.
 @slow_cases(("row_name", "kind"), each_once(
-    ROWS, KINDS, also=[("lines_that_never_ran", kind) for kind in (Go, Python, Java)]))
+    ROWS, KINDS, also=[("lines_that_did_not_complete", kind) for kind in (Go, Python, Java)]))
 def test_names_verdicts_and_saved_files(project, finding, row_name):
     row = ROWS[row_name]
     bug, bug_steps = finding
