@@ -617,13 +617,14 @@ static const char opening[] =
     "first action. All mistakes in a file are reported before anything runs.\n\n"
     "**A line does what it says, or the run fails**, as it does at the first invariant "
     "violation. A request must be accepted, in every round of a loop, unless a condition expects "
-    "its outcome. A denial such as `never w ok` does so only if the node had led before the "
-    "request. A fault or a repair must act, in one round and on one node of `all`; only "
+    "its refusal. `w ok` never does, and a denial such as `never w ok` only if the node had led "
+    "before the request. A fault or a repair must act, in one round and on one of its nodes; only "
     "cuts, losses, `pause`, `skew` and a plain `heal` need not, and a link's latency need not "
-    "meet a message. Each seed and each combination is judged alone. `--every-order` demands "
-    "this only in the script's own order. None of it is demanded under `tolerant`, or of a "
-    "finding, which must pass after its fix. The scenario in a trace is judged by this rule only "
-    "if it has failed by it.\n\n";
+    "meet a message. A `drift` other than 0% must act on each node that it names, and a "
+    "`restart` must start each. Each seed and each combination is judged alone. "
+    "`--every-order` demands this only in the script's own order. None of it is demanded under "
+    "`tolerant`, or of a finding, which must pass after its fix. The scenario in a trace is "
+    "judged by this rule only if it has failed by it.\n\n";
 
 void scenario_reference(sim_text *out)
 {

@@ -81,6 +81,7 @@ HINTS: dict[str, list[str]] = {
         "to let it catch up, write 'heal' and 'converge' before it"],
     f"{LED}; drift n2 10%; [-settle][+advance 1s]": [f"the 'settle' in line 4 {SKIPS}", TOLERANT],
     f"{LED}; crash n2; drift n2 10%; settle; advance 1s": [TOLERANT],
+    f"{LED}; drift n2 n3 9%; [-settle][+advance 1s]": [f"the 'settle' in line 4 {SKIPS}", TOLERANT],
     f"{LED}[-; drift n2 0%]": ["remove it"],
     # Requests.
     f'{LED}; propose [-n2][+leader] "add 1"': [TO_LEADER, MEANT],
@@ -143,6 +144,13 @@ def test_a_hint_works_when_it_is_followed(t: Case, script: str) -> None:
         run(t, after, "--no-trace").expect(0)
     if TOLERANT in parts:
         run(t, f"tolerant; {before}", "--no-trace").expect(0)
+
+
+def test_the_hint_for_a_refusal_works_with_every_seed(t: Case) -> None:
+    script = f"cluster 3; await leader within 2s; {WRITE} as w"
+    out = run(t, script, "--no-trace", "--seeds", "1..6").expect(1, not_out="6 of 6").out
+    hint = re.findall(r"write after it: (.*)", out)[0]
+    run(t, f"{script}; {hint}", "--no-trace", "--seeds", "1..6").expect(0)
 
 
 @pytest.mark.parametrize(

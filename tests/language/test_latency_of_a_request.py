@@ -48,6 +48,11 @@ def test_the_failure_names_the_line_that_has_skipped_a_delay(
     run(t, f"{script}; {WAIT}; expect w.latency < 1s").expect(1, out=f"{UNKNOWN}: line {line} ")
 
 
+def test_it_includes_the_jump_of_a_fired_timer(t: Case) -> None:
+    run(t, f"{LED}; {WRITE}; {WAIT}; expect w.latency < 20ms").expect(0)
+    run(t, f"{LED}; {WRITE}; heartbeat n1; {WAIT}; expect w.latency > 20ms").expect(0)
+
+
 def test_a_settle_cannot_wait_for_it(t: Case) -> None:
     run(t, f"{LED}; {WRITE}; settle until w.latency < 1s").expect(1, out=UNKNOWN)
 

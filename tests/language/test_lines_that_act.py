@@ -31,6 +31,9 @@ PASSING = {
     "drift_before_a_start": f"{LED}; crash n3; drift n3 10%; advance 100ms; restart n3",
     "drift_before_a_crash": f"{LED}; drift n3 10%; advance 100ms; crash n3",
     "drift_of_one_running_node": f"{LED}; crash n3; drift all 10%; advance 100ms",
+    "drift_of_a_list": f"{LED}; drift n2 n3 10%; advance 100ms; crash n2; drift n1 n2 0%",
+    "drift_of_a_site": "cluster 3; site east n2 n3; site west n1; elect n1; crash n3; "
+                       "drift east 10%; advance 100ms",
     "drift_of_a_paused_node": f"{LED}; pause n3; drift n3 10%; advance 100ms",
     "idle_pause": f"{LED}; pause n3; resume n3",
     "unused_latency": f"{LED}; link n2 <-> n3 latency 1s; advance 100ms",
@@ -113,6 +116,44 @@ def test_a_refused_round_explains_a_failure_before_the_last_round(t: Case) -> No
 
 def test_a_denial_that_fails_is_reported_itself(t: Case) -> None:
     run(t, f"{REFUSED} as w; expect not w refused").expect(1, out="line 4: expected")
+
+
+@pytest.mark.parametrize(
+    "check",
+    [
+        "expect w ok or w not committed",
+        "await w ok or n1 leader within 1s",
+        "expect w pending or n1 leader",
+        "never not w ok and n2 leader within 10ms",
+    ],
+)
+def test_a_condition_that_expects_no_refusal_excuses_none(t: Case, check: str) -> None:
+    script = f'{LED}; isolate n2; propose n2 "add 1" as w; {check}'
+    run(t, script).expect(1, out="line 4: n2 refused this request")
+    run(t, f"{script}; expect w ok or w refused").expect(0)
+
+
+def test_a_denied_refusal_excuses_none_at_a_former_leader(t: Case) -> None:
+    script = f"{LED}; elect n2; {WRITE} as w; expect not w failed"
+    run(t, script).expect(1, out="line 4: n1 refused this request")
+
+
+def test_the_name_of_a_skipped_request_means_no_older_one(t: Case) -> None:
+    start = f"tolerant; {LED}; {WRITE} as w; settle; crash n1"
+    run(t, f"{start}; {WRITE} as w; expect w ok").expect(1, out="w was not made")
+    run(t, f"{start}; retry w; expect w ok").expect(0, out="line 7 did not complete")
+
+
+def test_a_line_that_misses_its_goal_is_not_said_to_have_never_run(t: Case) -> None:
+    script = "cluster 3; tolerant; timeout n1; settle until n2 leader; expect n1 leader"
+    run(t, script).expect(0, out="line 4 did not complete")
+
+
+@pytest.mark.parametrize("nodes", ["n2 n3", "n3 n2", "n2 leader", "down n3"])
+def test_a_drift_must_act_on_each_node_that_it_names(t: Case, nodes: str) -> None:
+    script = f"{LED}; let down = n2; crash n2; drift {nodes} 10%; advance 100ms"
+    run(t, script).expect(1, out="line 5: this drift changed nothing on n2: it stayed down")
+    run(t, f"{script}; restart n2").expect(0)
 
 
 def test_no_combination_excuses_another(t: Case) -> None:

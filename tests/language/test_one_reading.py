@@ -67,9 +67,14 @@ FIVE = "cluster 5; site east n1 n2; site west n3 n4; site north n5; elect n1"
 )
 def test_a_group_cannot_name_an_isolated_node(t: Case, isolate: str, partition: str) -> None:
     start = f"{FIVE}; let old = leader"
-    run(t, f"{start}; {isolate}; {partition}").expect(1, out=["is still isolated", "'heal'"])
+    run(t, f"{start}; {isolate}; {partition}").expect(1, out=["'isolate' still separates", "'heal'"])
     run(t, f"{start}; {isolate}; heal; {partition}").expect(0)
     run(t, f"{start}; {partition}; {isolate}").expect(0)
+
+
+def test_a_partly_healed_node_is_not_called_isolated(t: Case) -> None:
+    script = f"{FIVE}; isolate n3; heal n3 <-> n1; partition n2 n3 | n1 n4 n5"
+    run(t, script).expect(1, out="an earlier 'isolate' still separates them")
 
 
 @pytest.mark.parametrize(

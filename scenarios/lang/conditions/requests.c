@@ -318,7 +318,9 @@ const scenario_command_info lang_request_conditions[] = {
      .text = "Until the request is `ok`, no bound holds. Wait for it with `await`. A line that "
              "names the latency fails, also after `not` or `never`, if a delay was skipped while "
              "the request was pending. `settle` and `deliver` do that, and so does a line that "
-             "completes a write early on a slow disk, or with a `disk_latency` above the default.",
+             "completes a write early on a slow disk, or with a `disk_latency` above the default. "
+             "If a `heartbeat` or `timeout` line moves the clock while the request is pending, "
+             "the latency includes that jump.",
      .example = "cluster 3\nelect n1\ndisk all slow 500ms\npropose n1 \"add 1\" as w\n"
                 "await w ok within 2s\nexpect w.latency >= 500ms and w.latency < 600ms\n",
      .guesses = LANG_GUESSES({"took duration", "expect w *latency* at most {1s}", NULL}),

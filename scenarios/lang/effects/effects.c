@@ -262,14 +262,16 @@ static scenario_idle_line describe_line(const lang_run *r, const lang_watched_li
     return idle;
 }
 
-/* Of a request that is refused in many rounds, only the first is listed. */
-static bool has_listed_round(const lang_run *r, const lang_watched_line *line)
+/* Of a request that is refused in many rounds, only the first is listed.  So is only the first
+ * node of a fault. */
+static bool has_listed_part(const lang_run *r, const lang_watched_line *line)
 {
     const scenario_outcome *out = r->out;
+    const bool is_fault = line->watches && line->watches->effect->may_be_harmless;
     for (size_t i = 0; line->whole && i < out->idle_n; i++) {
         const lang_step *step =
             out->idle[i].step == SIZE_MAX ? NULL : &r->s->steps[out->idle[i].step];
-        if (step && step != line->first &&
+        if (step && (is_fault || step != line->first) &&
             key_of(r->s, step->line, step->frame) == line->whole->key)
             return true;
     }
@@ -298,7 +300,7 @@ void lang_list_idle_lines(lang_run *r, bool is_whole)
         if (line->is_postponed && is_whole)
             review_line(r, line);
         const lang_watch *w = line->wrong.text ? NULL : find_miss(r, line, is_whole);
-        if ((!line->wrong.text && !w) || has_listed_round(r, line))
+        if ((!line->wrong.text && !w) || has_listed_part(r, line))
             continue;
         if (!idle)
             out->idle = idle = sim_arena_take(&out->arena, LISTED_MAX * sizeof *idle);

@@ -416,12 +416,29 @@ static lang_miss explain_drift(lang_run *r, const lang_watch *w)
 {
     if (!w->step->args->amount)
         return (lang_miss){"this line changed nothing: no clock was drifting", "remove it"};
+    sim_arena *arena = &r->out->arena;
+    const char *node = lang_name(r, w->node);
+    const char *where = sim_count(w->from) > 1 ? lang_format(arena, " on %s", node) : "";
     if (w->mark)
-        return (lang_miss){.text = lang_format(&r->out->arena,
-                                               "this drift changed nothing: %s stayed down",
-                                               lang_name(r, w->node))};
-    return (lang_miss){"no clock drifted, because no time passed while this was set",
-                       lang_hint_for_skipped_delays(r, w)};
+        return (lang_miss){.text = lang_format(arena,
+                                               "this drift changed nothing%s: %s stayed down",
+                                               where, *where ? "it" : node)};
+    return (lang_miss){
+        lang_format(arena, "no clock drifted%s, because no time passed while this was set",
+                    w->is_alone_for ? where : ""),
+        lang_hint_for_skipped_delays(r, w)};
+}
+
+/* A word for several nodes, such as `all` or a site, names none of them. */
+static sim_set named_nodes(const lang_run *r, lang_nodes written)
+{
+    sim_set named = written.fixed;
+    for (sim_id site = 0; (site = sim_next(written.sites, site));)
+        named &= ~r->s->config.sites.at[site - 1].nodes;
+    for (sim_id let = 0; (let = sim_next(written.lets, let));)
+        if (sim_count(r->lets[let - 1]) == 1)
+            named |= r->lets[let - 1];
+    return named;
 }
 
 void lang_watch_drift(lang_run *r, const lang_args *a)
@@ -429,12 +446,14 @@ void lang_watch_drift(lang_run *r, const lang_args *a)
     static const lang_effect drifted = {
         .review = review_drift, .explain = explain_drift, .may_be_harmless = true};
     static const lang_effect steadied = {.explain = explain_drift};
+    const sim_set alone = sim_count(r->nodes) > 1 ? named_nodes(r, a->nodes) : 0;
     for (sim_id id = 0; (id = sim_next(r->nodes, id));) {
+        lang_watch w = watch_of_node(r, a->amount ? &drifted : &steadied, id, 0);
+        w.is_alone_for = a->amount && sim_has(alone, id) ? id : 0;
         if (a->amount)
-            lang_watch_effect(r, watch_of_node(r, &drifted, id, 0));
+            lang_watch_effect(r, w);
         else
-            lang_watch_repair(r, watch_of_node(r, &steadied, id, 0),
-                              sim_tally_of(r->t, id).drift_ppm != 0);
+            lang_watch_repair(r, w, sim_tally_of(r->t, id).drift_ppm != 0);
     }
 }
 

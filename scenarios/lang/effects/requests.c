@@ -67,33 +67,39 @@ static lang_progress review_session_request(lang_run *r, lang_watch *w)
     return q->node && !q->answer ? LANG_UNDER_WAY : LANG_NOT_YET;
 }
 
-/* `never w ok` also holds if no leader ever had the write, and has then tested nothing.  So a
- * denial counts only if `may_deny`.  `not w pending` denies no outcome: it asks for any. */
-static bool asks_for_outcome(const lang_condition *c, uint32_t name, bool may_deny)
+/* `never w ok` also holds if no leader ever had the write, and has then tested nothing.  It may
+ * be meant for a node that has led, which must not serve after it was deposed.  `not w pending`
+ * denies no outcome: it asks for any. */
+static bool expects_miss(const lang_atom *atom, const lang_watch *w)
+{
+    const uint8_t status = atom->predicates->status;
+    const bool is_denial = atom->negated != atom->is_in_never;
+    if (status == SIM_STATUS_PENDING)
+        return is_denial || w->request.status == SIM_STATUS_PENDING;
+    return status == SIM_STATUS_OK ? is_denial && w->to : !is_denial;
+}
+
+/* A condition that has failed the run says best what is wrong, whichever outcome it names. */
+static bool asks_for_outcome(const lang_condition *c, const lang_watch *w, bool has_failed)
 {
     for (uint32_t i = 0; c && i < c->n; i++) {
-        const lang_atom *atom = &c->atoms[i];
-        const lang_predicate *t = atom->predicates;
-        const bool is_denial =
-            atom->negated != atom->is_in_never && t->status != SIM_STATUS_PENDING;
-        if (t->what == lang_request_conditions && t->request == name &&
-            (may_deny || !is_denial))
+        const lang_predicate *t = c->atoms[i].predicates;
+        if (t->what == lang_request_conditions && t->request + 1 == w->step->args->request &&
+            (has_failed || expects_miss(&c->atoms[i], w)))
             return true;
     }
     return false;
 }
 
 /* Up to the next request of that name.  `committed` and `has` ask for an entry, not for this.
- *
- * A denial may be meant for a node that has led: it must not serve after it was deposed.  And
- * one that has failed the run says best what is wrong. */
+ */
 static bool is_request_asked_for(lang_run *r, const lang_watch *w)
 {
     const uint32_t name = w->step->args->request;
     const lang_step *end = r->s->steps + r->s->steps_n;
     const lang_step *failed = r->out->result == SCENARIO_PASSED ? NULL : r->step;
     for (const lang_step *step = w->step + 1; name && step < end; step++) {
-        if (asks_for_outcome(step->args->condition, name - 1, w->to || step == failed))
+        if (asks_for_outcome(step->args->condition, w, step == failed))
             return true;
         if (step->args->request == name && verb_of(step) != SIM_VERB_RETRY)
             break;
@@ -153,11 +159,21 @@ static bool runs_repeatedly(const lang_run *r, const lang_step *own)
     return false;
 }
 
-/* "expect w refused".  Another round of its line may have any other outcome. */
+/* Once time has flowed, the seed may have decided who leads, and what each node knows. */
+static bool may_depend_on_seed(const lang_run *r, const lang_watch *w)
+{
+    for (const lang_step *step = r->s->steps; w->witness && step <= w->witness; step++)
+        if (step->args->step == SCENARIO_STEP_FLOW)
+            return true;
+    return false;
+}
+
+/* "expect w refused".  Another round of its line, or another seed, may have any other outcome.
+ */
 static const char *expectation(lang_run *r, const lang_watch *w, const char *outcome)
 {
     const char *name = name_for(r, w);
-    if (runs_repeatedly(r, w->step))
+    if (runs_repeatedly(r, w->step) || may_depend_on_seed(r, w))
         return lang_format(&r->out->arena, "expect %s refused or %s pending or %s ok", name,
                            name, name);
     return lang_format(&r->out->arena, "expect %s %s", name, outcome);
