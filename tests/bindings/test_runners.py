@@ -80,7 +80,7 @@ ROWS = {
         output=("fails.scenario:3:", "expect n1 term 7", "there is no node 'n9'",
                 "the engine 'my-tests' cannot")),
     "lines_that_did_not_complete": Row(
-        files={"x.scenario": "cluster 3\ntolerant\nrestart n1\n"}, only="x",
+        files={"x.scenario": "cluster 3\ntolerant\nresume n1\n"}, only="x",
         results=[("x", "passed")], output=("line 3 did not complete",)),
     "waivers": Row(
         files={"x.scenario": 'cluster 3\noption waive "commit_falls"\n'},

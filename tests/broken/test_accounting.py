@@ -168,10 +168,10 @@ def test_an_expected_violation_names_the_lines_that_it_has_cut_off(t: Case) -> N
 @pytest.mark.parametrize(
     ("lines", "named"),
     [
-        ("restart n1", "line 3"),
-        ("crash n1; repeat 2; restart n1; end", None),  # it has run in the first round
-        ("define both; heal; restart n1; end; both; both", "line 5"),
-        ("; ".join(["restart n1; heal"] * 22), "lines 3, 5, 7, .*, 41 and 2 more"),
+        ("resume n1", "line 3"),
+        ("pause n1; repeat 2; resume n1; end", None),  # it has run in the first round
+        ("define both; heal; resume n1; end; both; both", "line 5"),
+        ("; ".join(["resume n1; heal"] * 22), "lines 3, 5, 7, .*, 41 and 2 more"),
     ],
     ids=["one", "loop", "definition", "many"],
 )
@@ -192,9 +192,9 @@ def test_every_order_names_a_line_only_if_no_order_runs_it(t: Case) -> None:
 
 def test_conformance_names_the_lines_of_the_file_that_did_not_complete(t: Case) -> None:
     t.write("s/cut.scenario", f'{LOSS}settle\nexpect violation "Leader Completeness"\n')
-    t.write("s/loop.scenario", "cluster 3\ntolerant\ncrash n1\nrepeat 2\nrestart n1\nend\n")
+    t.write("s/loop.scenario", "cluster 3\ntolerant\npause n1\nrepeat 2\nresume n1\nend\n")
     for name in "tuv":
-        t.write(f"s/{name}.scenario", "# a comment\n\ncluster 3\ntolerant\n\nrestart n1\n")
+        t.write(f"s/{name}.scenario", "# a comment\n\ncluster 3\ntolerant\n\nresume n1\n")
     words = "conformance", "native", "-j1", "--seeds", "none", "--scenarios", "s"
     found = summary(t.wavetank(*words, "--json", "--junit", "j.xml").expect(0))
     assert found["outcomes"] == {"judged": 1, "failed": 0, "not_judged": {"skipped_lines": 4}}
@@ -209,7 +209,7 @@ def test_conformance_names_the_lines_of_the_file_that_did_not_complete(t: Case) 
 @pytest.mark.slow
 @pytest.mark.parametrize("face", broken_engine.FACES)
 def test_conformance_names_skipped_lines_on_any_engine(t: Case, builds: Path, face: str) -> None:
-    t.write("s/x.scenario", "cluster 3\ntolerant\n\nrestart n1\n")
+    t.write("s/x.scenario", "cluster 3\ntolerant\n\nresume n1\n")
     engine = broken_engine.with_flaw(builds, face, "correct")
     r = t.wavetank("conformance", engine, "-j1", "--seeds", "none", "--scenarios", "s")
     r.expect(0, out="s/x.scenario passed, but line 4 did not complete")

@@ -59,7 +59,7 @@ def test_the_lines_before_it_run_only_if_lines_follow_it(t):
 
 
 def test_lines_that_tolerant_has_skipped_get_no_such_advice(t):
-    text = START.replace("cut", "tolerant\nrestart n1\ncut") + EXPECT
+    text = START.replace("cut", "tolerant\nresume n1\ncut") + EXPECT
     run(t, text).expect(0, out="line 4 did not complete", not_out="to run")
 
 

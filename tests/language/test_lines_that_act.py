@@ -198,8 +198,8 @@ def test_what_is_stored_or_tolerant_is_exempt(t: Case, lines: str) -> None:
     run(t, f"# Cause for --known: Election Safety; {LED}; {lines}").expect(0)
 
 
-def test_tolerant_skips_the_restart_of_a_running_node(t: Case) -> None:
-    run(t, f"tolerant; {LED}; restart n1; expect n1 leader").expect(0)
+def test_tolerant_restarts_a_running_node_too(t: Case) -> None:
+    run(t, f"tolerant; {LED}; restart n1; expect n1 follower").expect(0)
 
 
 def test_shrink_names_the_line(t: Case) -> None:
