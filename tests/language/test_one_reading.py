@@ -67,7 +67,7 @@ FIVE = "cluster 5; site east n1 n2; site west n3 n4; site north n5; elect n1"
 )
 def test_a_group_cannot_name_an_isolated_node(t: Case, isolate: str, partition: str) -> None:
     start = f"{FIVE}; let old = leader"
-    run(t, f"{start}; {isolate}; {partition}").expect(1, out=["'isolate' still separates", "'heal'"])
+    run(t, f"{start}; {isolate}; {partition}").expect(1, out=["earlier 'isolate'", "'heal'"])
     run(t, f"{start}; {isolate}; heal; {partition}").expect(0)
     run(t, f"{start}; {partition}; {isolate}").expect(0)
 
