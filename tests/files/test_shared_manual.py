@@ -156,6 +156,75 @@ def test_a_list_with_a_line_of_its_author_stays(t):
         t.write(path, unedited)
 
 
+def entry(indent, target, rest=""):
+    return MARK, f"\n{' ' * indent}- :doc:`Mine <{target}>`{rest}\n{MARK}"
+
+
+LINK_EDITS = [
+    ("manual/raft/index", *entry(7, "../runbook")),
+    ("manual/raft/index", *entry(7, "../raft/mine", " (passed)")),
+    ("manual/raft/index", *entry(7, "../raft/notes")),
+    ("manual/raft/index", *entry(7, "../raft/copy")),
+    ("manual/raft/index", *entry(7, "../planned/index")),
+    ("manual/raft/index", *entry(7, "/runbook")),
+    ("manual/raft/index", MARK, "\n       - :doc:`mine` (passed)\n" + MARK),
+    ("manual/raft/index", MARK, "\n   ./planned\n" + MARK),
+    ("manual/raft/index", "<../raft/legend>", "<../runbook>"),
+    ("manual/raft/pay/index", *entry(5, "../mine")),
+    ("manual/raft/matrix", *entry(7, "../runbook")),
+    ("manual/raft/features/index", *entry(0, "../../runbook")),
+    (f"manual/raft/features/{BUILT_IN}", *entry(0, "../../raft/mine", ": in March")),
+    ("out/rst/index", "   matrix\n", "   matrix\n   ./mine\n"),
+    ("out/rst/index", *entry(7, "mine")),
+    ("out/rst/index", *entry(7, "../planned")),
+]
+
+
+def test_a_list_with_a_link_to_a_page_of_its_author_stays(t):
+    two_trees(t)
+    for name in ("runbook.rst", "raft/mine.rst", "raft/notes.md", "../out/rst/mine.rst"):
+        t.write(f"manual/{name}", "How we operate\n")
+    t.write("manual/raft/copy.rst", t.read("manual/raft/pay/a.rst"))
+    for name, old, new in LINK_EDITS:
+        path = f"{name}.rst"
+        unedited = t.read(path)
+        t.write(path, unedited.replace(old, new, 1))
+        docs(t, "bank/scenarios").expect(2, err=[path, "edited"])
+        assert new in t.read(path)
+        t.write(path, unedited)
+
+
+def test_a_link_to_a_page_that_has_moved_or_gone_is_no_edit(t):
+    t.write("manual/raft/pay/index.rst", "How we pay\n")
+    t.write("manual/wavetank.map", "* raft\n")
+    for name in "ab":
+        t.write(f"bank/scenarios/pay/{name}.scenario", script(name))
+    docs(t, "bank/scenarios").expect(2, err="another folder in the map")
+    t.write("manual/wavetank.map", "pay/index drills\n* raft\n")
+    docs(t, "bank/scenarios").expect(0)
+
+    shutil.move(t.path("manual/raft"), t.path("manual/consensus"))
+    t.write("manual/wavetank.map", "pay/index drills\n* consensus\n")
+    docs(t, "bank/scenarios").expect(0)
+
+    for path in ("bank/scenarios/pay/b.scenario", "manual/consensus/pay/b.rst"):
+        Path(t.path(path)).unlink()
+    docs(t, "bank/scenarios").expect(0)
+    assert "pay/b" not in t.read("manual/consensus/index.rst")
+
+
+def test_an_edited_page_that_outlives_its_scenario_is_named(t):
+    two_trees(t)
+    page = "manual/raft/pay/b.rst"
+    append(t, page, "\nAsk the on-call engineer.\n")
+    Path(t.path("bank/scenarios/pay/b.scenario")).unlink()
+    for options in ([], ["--check"]):
+        docs(t, "bank/scenarios", *options).expect(0, err=["kept edited pages", page])
+    t.write(page, t.read(page).partition(MARK)[0])
+    assert not docs(t, "bank/scenarios").expect(0).err
+    assert t.exists(page)
+
+
 @pytest.mark.parametrize("rules", ["* raft\n", "*index .\nmatrix .\nfeatures/* f\npay/a p\n"])
 def test_no_change_of_the_scenarios_or_the_map_counts_as_an_edit(t, rules):
     two_trees(t, rules)
@@ -190,7 +259,13 @@ def test_the_manual_of_0_16_is_renewed_and_keeps_the_other_tree(t):
     t.write("bank/features/bank/works.md", "The bank works\n\nIt does.\n")
     t.write("bank/scenarios/pay/a.scenario", script("Renamed", "bank.works"))
     before = files(t)
-    assert not docs(t, "bank/scenarios", "--features", "bank/features").expect(0).err
+    for options in ([], ["--check"]):
+        done = docs(t, "bank/scenarios", "--features", "bank/features", *options).expect(0)
+        [line] = done.err.splitlines()
+        assert "older version" in line and line.endswith("is gone: manual/put/c.rst")
     assert files(t)["put/c.rst"] == before["put/c.rst"]
     assert "Renamed" in t.read("manual/index.rst") and "<put/c>" in t.read("manual/index.rst")
     assert "Renamed" in t.read("manual/features/bank.works.rst")
+    Path(t.path("manual/put/c.rst")).unlink()
+    assert not docs(t, "bank/scenarios", "--features", "bank/features").expect(0).err
+    assert "put/c" not in t.read("manual/index.rst")

@@ -1,5 +1,6 @@
 /* list_owner.c - see list_owner.h. */
 #include "tools/wavetank/docs/list_owner.h"
+#include "tools/wavetank/docs/list_links.h"
 #include "tools/wavetank/docs/page_mark.h"
 #include "tools/wavetank/docs/pages.h"
 #include "tools/wavetank/docs/rst.h"
@@ -200,8 +201,19 @@ static files_list lines_with_text(const char *text)
     return lines;
 }
 
-static bool is_unedited(const char *place, const char *page, list_lines given)
+/* Only a page tells its description, and the user may have deleted it.  A list that is not
+ * renewed is asked about after Wavetank has removed pages itself. */
+static bool may_be_description(const list_links *list, const char *line, const char *above)
 {
+    return fits("       [! ]*", line) && fits_neighbor("     - *", above) &&
+           (!list->given.descriptions ||
+            (list->given.fresh && list_links_lead_nowhere(list, above)));
+}
+
+static bool is_unedited(const char *folder, const char *place, const char *page,
+                        list_lines given)
+{
+    const list_links links = {folder, place, given};
     const list_kind kind = kind_of(place);
     const bool may_be_plain = given.has_plain_entries || !strstr(page, ":doc:`");
     sim_text known = known_lines(place, given);
@@ -209,12 +221,13 @@ static bool is_unedited(const char *place, const char *page, list_lines given)
     bool good = true;
     for (size_t i = 0; good && i < lines.n; i++) {
         const char *line = lines.at[i];
-        const bool may_describe = kind == OVERVIEW && !given.descriptions && i &&
-                                  fits("       [! ]*", line) &&
-                                  fits_neighbor("     - *", lines.at[i - 1]);
+        const bool may_describe =
+            kind == OVERVIEW && i && may_be_description(&links, line, lines.at[i - 1]);
+        const bool is_known = is_among(&known, line);
         good = may_describe || is_conflict_marker(line) ||
                (kind == FEATURE && sim_starts_with(line, TEXT_CHECKSUM)) ||
-               has_form(kind, &lines, i, may_be_plain) || is_among(&known, line);
+               has_form(kind, &lines, i, may_be_plain) || is_known;
+        good = good && list_links_are_ours(&links, line, is_known);
     }
     files_list_free(&lines);
     sim_text_free(&known);
@@ -236,7 +249,7 @@ files_owner list_owner(const char *folder, const char *path, list_lines lines)
     rst_tidy(&page);
     page_mark mark = page_mark_read(page.at);
     if (mark.place.len)
-        owner = is_unedited(mark.place.at, page.at, lines) ? FILES_OURS : FILES_EDITED;
+        owner = is_unedited(folder, mark.place.at, page.at, lines) ? FILES_OURS : FILES_EDITED;
     page_mark_free(&mark);
     sim_text_free(&page);
     sim_text_free(&bytes);

@@ -8,6 +8,7 @@
  * no scenario changes. */
 #ifndef TOOLS_DOCS_LIST_OWNER_H
 #define TOOLS_DOCS_LIST_OWNER_H
+#include "tools/wavetank/docs/page_map.h"
 #include "tools/wavetank/io/owner.h"
 
 /* What is known about the lines of an old list. */
@@ -16,6 +17,9 @@ typedef struct list_lines {
     /* A line for the description of each page that it may list.  NULL: they may be any text. */
     const char *descriptions;
     bool has_plain_entries; /* some have no link, because the map leaves their pages out */
+    /* Both are NULL for a list in OUT. */
+    const page_map *map;
+    const char *source; /* the new list before the map has changed its links, or NULL */
 } list_lines;
 
 void list_put_mark(const char *place, sim_text *text);

@@ -287,7 +287,8 @@ static bool place_list(void *self, const char *place, const sim_text *source)
         !files_list_has(&p->placed, path.at) && is_ours_to_renew(p, place, path.at)) {
         placed_page page = placed_page_make(source->at, to.at, find_linked, p);
         list_put_mark(place, &page.text);
-        const list_lines lines = {page.text.at, p->descriptions.at, page.has_lost_links};
+        const list_lines lines = {page.text.at, p->descriptions.at, page.has_lost_links,
+                                  &p->map, source->at};
         const files_owner owner = list_owner(p->job->into, path.at, lines);
         place_with_pictures(p, path.at, &page, /*is_list=*/true,
                             may_replace(p, path.at, owner, &page.text));
@@ -376,7 +377,7 @@ static bool must_go(const placer *p, const manual_page *page)
         return false;
     if (page->role == MANUAL_GONE)
         return files_is_removable(p->job->into, page->path);
-    const list_lines lines = {.descriptions = p->descriptions.at};
+    const list_lines lines = {.descriptions = p->descriptions.at, .map = &p->map};
     return page->role == MANUAL_LIST && !files_list_has(&p->listed, page->mark.place.at) &&
            lists_own_page(p, page) && !manual_lists(&p->old, page, MANUAL_KEPT) &&
            list_owner(p->job->into, page->path, lines) == FILES_OURS;
@@ -427,6 +428,33 @@ static void remove_what_is_gone(placer *p)
     outputs_print_removed(&p->removed);
 }
 
+static void name_pages_that_stay(const placer *p)
+{
+    files_list older = {0};
+    files_list edited = {0};
+    for (size_t i = 0; i < p->old.n; i++) {
+        const manual_page *page = &p->old.at[i];
+        if (files_list_has(&p->placed, page->path))
+            continue;
+        if (page->role == MANUAL_KEPT && !page->mark.entry)
+            files_list_add(&older, page->path);
+        if (page->role == MANUAL_GONE &&
+            owner_ask(p->job->into, page->path).owner != FILES_OURS)
+            files_list_add(&edited, page->path);
+    }
+    sim_text lines = sim_text_of("");
+    outputs_say_paths(
+        "kept pages of an older version, which do not name their scenarios; run docs "
+        "for each scenario, or delete the page if its scenario is gone:",
+        &older, &lines);
+    outputs_say_paths(
+        "kept edited pages whose scenarios are gone, and which leave the lists; delete "
+        "each, or remove its comment \"wavetank's page\" to make it yours:",
+        &edited, &lines);
+    (void)fputs(lines.at, stderr);
+    sim_text_free(&lines);
+}
+
 /* ---- the whole --------------------------------------------------------------------------- */
 
 static void find_own_paths(placer *p)
@@ -452,8 +480,10 @@ static void place_all(placer *p)
     }
     p->old = manual_read(job, &p->map);
     place_pages(p);
-    if (!cmd_interrupted)
+    if (!cmd_interrupted) {
+        name_pages_that_stay(p);
         remove_what_is_gone(p);
+    }
     if (job->only_compares && !job->quiet)
         printf("%zu of %zu pages missing or stale\n", p->stale_pages, p->pages);
     if (!job->only_compares && p->code == CMD_OK && !cmd_interrupted)
