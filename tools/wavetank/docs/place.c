@@ -445,7 +445,8 @@ static void name_pages_that_stay(const placer *p)
     sim_text lines = sim_text_of("");
     outputs_say_paths(
         "kept pages of an older version, which do not name their scenarios; run docs "
-        "for each scenario, or delete the page if its scenario is gone:",
+        "for each scenario, or delete the page, its pictures and any index that lists "
+        "nothing else if its scenario is gone:",
         &older, &lines);
     outputs_say_paths(
         "kept edited pages whose scenarios are gone, and which leave the lists; delete "
