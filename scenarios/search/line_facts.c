@@ -17,6 +17,8 @@ void search_line_facts_observe(search_line_facts *facts, const sim *cluster, sim
         line->duration = e->at - began;
     }
     line->delivers |= e->kind == SIM_EVENT_DELIVER;
+    line->shuts_down |=
+        e->kind == SIM_EVENT_CRASH && e->as.lifecycle.how_id == SIM_HOW_SHUTDOWN;
     if (e->kind == SIM_EVENT_ROLE && e->as.role.to == SIM_LEADER)
         line->elected |= sim_one(e->node);
     else if (e->kind == SIM_EVENT_ROLE && e->as.role.to != SIM_FOLLOWER)

@@ -13,7 +13,7 @@ typedef struct search_line_fact {
     sim_set elected, campaigned;
     sim_id leader; /* the newest one when the line began, or 0 */
     bool is_calm;  /* then no message was in flight */
-    bool delivers;
+    bool delivers, shuts_down;
     /* The failure depends on none of its events (traces/causes/dependencies.h).  Only a trial
      * with `finds_guilty_step` sets this, and nothing else. */
     bool is_unrelated;

@@ -117,7 +117,7 @@ def test_other_commands_load_it_too(t):
     t.scenario("a/a.scenario", ELECTION)
     t.scenario("b.scenario", ELECTION + "expect n2 leader\n")
     for words, code, loaded in (
-        (("shrink", "--engine", LIBRARY, "b.scenario"), 1, "host" + " worker" * 4),
+        (("shrink", "--engine", LIBRARY, "b.scenario"), 1, "host" + " worker" * 3),
         (("conformance", "-j1", LIBRARY, "--seeds=1..1", "--scenarios=a"), 0, "host worker"),
         (("run", "--engine", LIBRARY, "--seeds=1..3", "a"), 0, "host worker host host"),
     ):

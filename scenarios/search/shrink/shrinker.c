@@ -592,6 +592,26 @@ static void spell_out_failing_preset(shrinker *s)
     sim_text_free(&node);
 }
 
+/* Without the `crash` before it, a `restart` shuts its node down, which may do the same harm.
+ * That is one line less, but it tells another story than the run did. */
+static void restore_crashes(shrinker *s)
+{
+    if (!strstr(s->job->text, "crash "))
+        return;
+    for (size_t at = s->best.n; at-- > s->best.setup_n;) {
+        const search_line_fact *fact = search_line_fact_at(&s->outline.lines, at);
+        if (!fact || !fact->shuts_down ||
+            sim_verb_named(line_at(s, at)->head.command->name) != SIM_VERB_RESTART ||
+            line_at(s, at)->words_n != 2)
+            continue;
+        const scenario_span node = scenario_words(line_at(s, at), 1, 2);
+        sim_text crash = sim_text_formatted("crash %.*s\n", (int)node.len, node.at);
+        shrink_splice(s, at, at, crash.at);
+        shrink_adopt_below(s, s->cost + ((uint64_t)2 * COST_COMMAND));
+        sim_text_free(&crash);
+    }
+}
+
 /* An engine that ends its process leaves no outline.  The run before its last line has one. */
 static void outline_lost_run(shrinker *s)
 {
@@ -730,6 +750,7 @@ static search_shrink_end shrink_failing_text(shrinker *s)
     shrink_add_missed_write(s);
     s->shows_harm = false;
     spell_out_failing_preset(s);
+    restore_crashes(s);
     remove_needless_modes(s);
     remove_needless_tolerance(s);
     if (!shrink_is_beaten(s))

@@ -1,5 +1,6 @@
 /* cause_record.c - see cause_record.h. */
 #include "tools/wavetank/fuzz/cause_record.h"
+#include "scenarios/search/blockers.h"
 #include "scenarios/search/crash_cause.h"
 #include "sim/base/former_wording.h"
 #include "sim/base/word_matching.h"
@@ -240,6 +241,11 @@ bool cause_record_is_split(const cause_record *record, const search_verdict *fai
         return strstr(failure->cause, " halts without a storage error ") != NULL;
     if (!*failure->former_cause)
         return false;
+    /* Without a voter, a wait for equal members could once end late.  Now it never does. */
+    if (strstr(failure->cause, search_no_voter.cause) &&
+        sim_starts_with(record->cause, "slow recovery: ") &&
+        sim_equals(strchr(record->cause, ':'), strchr(failure->former_cause, ':')))
+        return true;
     /* The handler may have moved.  But a record that also resembles the present cause may be
      * that of another bug in the same file. */
     return cause_record_has(record, failure->former_cause) ||
