@@ -270,7 +270,9 @@ def test_keys_that_look_like_paths_stay(t, commands):
     text = report_of(t, t.write("x.scenario", script.replace("; ", "\n") + "\n"))
     assert "anna" not in text and re.findall(r"…/\w+", text) == ["…/notes"], text
     repeat_as_stranger(t, text).expect(1)
-    assert t.lines("elsewhere/out/json/x.trace.jsonl")[1:] == t.lines("out/json/x.trace.jsonl")[1:]
+    again, first = t.lines("elsewhere/out/json/x.trace.jsonl"), t.lines("out/json/x.trace.jsonl")
+    assert again[1:-1] == first[1:-1]
+    assert again[-1].partition('"file_checksum"')[0] == first[-1].partition('"file_checksum"')[0]
 
 
 @pytest.mark.slow

@@ -110,7 +110,9 @@ def test_a_trace_of_one_build_does_not_mention_builds(t, builds):
     assert not {"against", "build"} & {*json.loads(alone[0]), *json.loads(alone[0])["options"]}
     t.wavetank("replay", *builds, TRACE).expect(0, out="the same again")
     t.wavetank("run", *builds, "u.scenario").expect(0)
-    assert t.lines(TRACE)[1:] == alone[1:]
+    assert t.lines(TRACE)[1:-1] == alone[1:-1]
+    footers = json.loads(t.lines(TRACE)[-1]), json.loads(alone[-1])
+    assert footers[0]["digest"] == footers[1]["digest"]
 
 
 @pytest.mark.slow

@@ -381,9 +381,10 @@ static void add_reproduction(report *r, const load_name *name)
     sim_text_free(&file);
 }
 
-static void warn_of_length(const report *r, const char *path, sim_text *out)
+static void warn_of_length(report *r, const char *path, sim_text *out)
 {
     enum { ISSUE_CHARACTERS_MAX = 65536 };
+    (void)owner_stamp(path, &(owner_hash){0}, &r->out); /* the file has that line too */
     const size_t characters = sim_text_columns(r->out.at, r->out.len);
     if (characters <= ISSUE_CHARACTERS_MAX)
         return;
