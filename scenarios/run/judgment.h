@@ -92,7 +92,7 @@ run_judgment run_judgment_of(const scenario *s, const sim *cluster,
                              const scenario_outcome *outcome);
 /* The result does not depend on the order or the grouping of the parts. */
 void run_judgment_merge(run_judgment *all, const run_judgment *part);
-/* Appends "line 5 did not complete, and 1 acknowledged write was given up", or nothing. */
+/* Appends "line 5 never ran, and 1 acknowledged write was given up", or nothing. */
 void run_judgment_put_caveats(const run_judgment *j, sim_text *out);
 /* Appends "invariants were not checked after the violation in line 6". */
 void run_put_unchecked(uint32_t violation_line, sim_text *out);

@@ -90,5 +90,5 @@ void run_lines_put(const run_lines *lines, sim_text *out)
     if (next < n)
         sim_text_format(out, " and %zu more", n - next);
     if (n)
-        sim_text_put(out, " did not complete");
+        sim_text_put(out, " never ran");
 }

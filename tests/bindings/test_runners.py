@@ -81,7 +81,7 @@ ROWS = {
                 "the engine 'my-tests' cannot")),
     "lines_that_did_not_complete": Row(
         files={"x.scenario": "cluster 3\ntolerant\nresume n1\n"}, only="x",
-        results=[("x", "passed")], output=("line 3 did not complete",)),
+        results=[("x", "passed")], output=("line 3 never ran",)),
     "waivers": Row(
         files={"x.scenario": 'cluster 3\noption waive "commit_falls"\n'},
         variables={"WAVETANK_WAIVE": "two_votes term_led_twice"},
@@ -194,7 +194,7 @@ def texts_in_found(project):
             for path in (project.folder / "found").rglob("*") if path.is_file()}
 
 
-# The runners of Go, Python and Java once hid the lines that did not complete.
+# The runners of Go, Python and Java once hid the lines that never ran.
 @slow_cases(("row_name", "kind"), each_once(
     ROWS, KINDS, also=[("lines_that_did_not_complete", kind) for kind in (Go, Python, Java)]))
 def test_names_verdicts_and_saved_files(project, finding, row_name):

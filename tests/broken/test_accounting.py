@@ -155,14 +155,14 @@ def test_a_record_whose_counts_do_not_add_up_is_refused(t: Case) -> None:
 def test_an_expected_violation_names_the_lines_that_it_has_cut_off(t: Case) -> None:
     ending = 'expect violation "Leader Completeness"\n'
     t.write("x.scenario", f'{LOSS}expect n1 state "999"\nsettle\n\nheal\n{ending}')
-    words = "lines 10-11 and 13 did not complete"
+    words = "lines 10-11 and 13 never ran"
     both = f"{words}; Leader Completeness is violated, as expected"
     t.wavetank("run", "x.scenario", "--junit", "j.xml").expect(0, out=f"events), but {both}\n")
     assert ElementTree.parse(t.path("j.xml")).findtext("testcase/system-out") == both
     t.wavetank("run", "x.scenario", "--tap").expect(0, out=f"ok 1 - x\n# {words}\n")
     t.wavetank("run", "x.scenario", "--seeds", "1..3").expect(0, out=f"3 seeds, but {words}")
     t.wavetank("run", "x.scenario", "--every-order").expect(0, out=f"but {words}")
-    t.wavetank("run", t.write("y.scenario", LOSS + ending)).expect(0, not_out="did not complete")
+    t.wavetank("run", t.write("y.scenario", LOSS + ending)).expect(0, not_out="never ran")
 
 
 @pytest.mark.parametrize(
@@ -178,19 +178,18 @@ def test_an_expected_violation_names_the_lines_that_it_has_cut_off(t: Case) -> N
 def test_a_tolerant_scenario_names_what_it_has_skipped(t: Case, lines: str, named: str) -> None:
     t.write("x.scenario", f"cluster 3; tolerant; {lines}\n".replace("; ", "\n"))
     said = " ".join(t.wavetank("run", "x.scenario").expect(0).out.split())
-    words = "did not complete"
-    assert re.search(f"but {named} {words}", said) if named else words not in said, said
+    assert re.search(f"but {named} never ran", said) if named else "never ran" not in said, said
 
 
 def test_every_order_names_a_line_only_if_no_order_runs_it(t: Case) -> None:
     """Either candidate can win, and only a leader can send a heartbeat."""
     race = "timeout n1; timeout n2; settle; heartbeat n1; heartbeat n2; heartbeat n3"
     t.write("x.scenario", f"cluster 3; tolerant; {race}\n".replace("; ", "\n"))
-    t.wavetank("run", "x.scenario").expect(0, out="but lines 7-8 did not complete")
-    t.wavetank("run", "x.scenario", "--every-order").expect(0, out="but line 8 did not complete")
+    t.wavetank("run", "x.scenario").expect(0, out="but lines 7-8 never ran")
+    t.wavetank("run", "x.scenario", "--every-order").expect(0, out="but line 8 never ran")
 
 
-def test_conformance_names_the_lines_of_the_file_that_did_not_complete(t: Case) -> None:
+def test_conformance_names_the_lines_of_the_file_that_never_ran(t: Case) -> None:
     t.write("s/cut.scenario", f'{LOSS}settle\nexpect violation "Leader Completeness"\n')
     t.write("s/loop.scenario", "cluster 3\ntolerant\npause n1\nrepeat 2\nresume n1\nend\n")
     for name in "tuv":
@@ -198,11 +197,11 @@ def test_conformance_names_the_lines_of_the_file_that_did_not_complete(t: Case) 
     words = "conformance", "native", "-j1", "--seeds", "none", "--scenarios", "s"
     found = summary(t.wavetank(*words, "--json", "--junit", "j.xml").expect(0))
     assert found["outcomes"] == {"judged": 1, "failed": 0, "not_judged": {"skipped_lines": 4}}
-    named = {"s/cut.scenario": "line 10 did not complete"}
-    named |= {f"s/{name}.scenario": "line 6 did not complete" for name in "tuv"}
+    named = {"s/cut.scenario": "line 10 never ran"}
+    named |= {f"s/{name}.scenario": "line 6 never ran" for name in "tuv"}
     assert {x["scenario"]: x["summary"] for x in found["skipped_lines"]} == named
-    assert "line 10 did not complete" in t.read("j.xml")
-    said = t.wavetank(*words).expect(0, out="s/t.scenario passed, but line 6 did not complete").out
+    assert "line 10 never ran" in t.read("j.xml")
+    said = t.wavetank(*words).expect(0, out="s/t.scenario passed, but line 6 never ran").out
     assert "the caveats of 1 more" in said and "s/v.scenario" not in said
 
 
@@ -212,7 +211,7 @@ def test_conformance_names_skipped_lines_on_any_engine(t: Case, builds: Path, fa
     t.write("s/x.scenario", "cluster 3\ntolerant\n\nresume n1\n")
     engine = broken_engine.with_flaw(builds, face, "correct")
     r = t.wavetank("conformance", engine, "-j1", "--seeds", "none", "--scenarios", "s")
-    r.expect(0, out="s/x.scenario passed, but line 4 did not complete")
+    r.expect(0, out="s/x.scenario passed, but line 4 never ran")
 
 
 @pytest.mark.slow

@@ -27,7 +27,7 @@ STATEMENTS = {
     "does not repeat": "not deterministic|not repeatable|differ from event",
     "not applicable at line 8": "not applicable.*line 8:",
     "gives up a write": "1 acknowledged write was given up",
-    "skips line 8": r"lines? (7-)?8 did not complete",
+    "skips line 8": r"lines? (7-)?8 never ran",
     "only doubts": "answers were not judged",
 }
 ROWS = [
@@ -120,8 +120,8 @@ def test_a_range_gives_the_merged_results_of_its_seeds(t, builds, flaw, script):
     refused, lossy = those("not applicable"), those("given up")
     assert (f"not applicable with {len(refused)}" in line) == bool(refused)
     assert (f"given up with {len(lossy)} seeds" in line) == bool(lossy)
-    assert ("line 8 did not complete" in line) == (len(those("8 did not complete")) == 9)
-    assert refused or lossy or those("7-8 did not complete")
+    assert ("line 8 never ran" in line) == (len(those("8 never ran")) == 9)
+    assert refused or lossy or those("7-8 never ran")
 
 
 def test_a_range_notices_the_clock(t, builds):

@@ -92,10 +92,9 @@ def test_a_repetition_that_takes_too_long_is_named(t: Case) -> None:
     assert "not judged: whether the run repeats" in output
 
 
-def test_a_pass_names_the_lines_that_did_not_complete(t: Case) -> None:
+def test_a_pass_names_the_lines_that_never_ran(t: Case) -> None:
     text = ELECTS + 'crash n3\nrestart n3\nexpect n1 term 7\nexpect violation "Log Matching"\n'
-    said = run(t, "text", 0, TEXT=text, FAULT="forgets")
-    assert "text: passed, but line 5 did not complete" in said
+    assert "text: passed, but line 5 never ran" in run(t, "text", 0, TEXT=text, FAULT="forgets")
 
 
 def test_a_backtrace_has_the_engines_frames_and_not_the_simulators(t: Case) -> None:

@@ -44,7 +44,8 @@ def expect_annotated(t, wanted, *options, code=0):
 
 
 def events(t):
-    return t.lines("out/json/x.trace.jsonl")[1:]
+    *lines, footer = t.lines("out/json/x.trace.jsonl")[1:]
+    return [*lines, footer.partition('"file_checksum"')[0]]
 
 
 def test_each_line_gets_its_effect(t):

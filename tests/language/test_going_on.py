@@ -54,13 +54,13 @@ def test_the_events_up_to_the_violation_are_those_of_a_run_that_stops(t):
 def test_the_lines_before_it_run_only_if_lines_follow_it(t):
     wrong = "expect n3 leader\nheal\n"
     advice = "to run them, put `expect violation` before them"
-    run(t, START + wrong + EXPECT).expect(0, out=["lines 7-8 did not complete", advice])
+    run(t, START + wrong + EXPECT).expect(0, out=["lines 7-8 never ran", advice])
     run(t, START + wrong + EXPECT + "settle\n").expect(1, out="line 7: expected n3 leader")
 
 
 def test_lines_that_tolerant_has_skipped_get_no_such_advice(t):
     text = START.replace("cut", "tolerant\nresume n1\ncut") + EXPECT
-    run(t, text).expect(0, out="line 4 did not complete", not_out="to run")
+    run(t, text).expect(0, out="line 4 never ran", not_out="to run")
 
 
 def test_the_violation_must_have_come_by_its_line(t):

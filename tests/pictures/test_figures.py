@@ -138,9 +138,9 @@ def test_a_note_is_plain_text(t):
 def test_hiding_changes_no_event(t):
     draw(t, ELECTION)
     hiding = [{k: v for k, v in e.items() if k != "hidden"} for e in events(t)]
-    footer = t.lines(TRACE)[-1]
+    footer = t.lines(TRACE)[-1].partition('"file_checksum"')[0]
     draw(t, ELECTION.replace("hide", "# hide"))
-    assert (events(t), t.lines(TRACE)[-1]) == (hiding, footer)
+    assert events(t) == hiding and t.lines(TRACE)[-1].startswith(footer)
 
 
 def test_hiding_ends_with_its_section_and_works_over_tcp(t):

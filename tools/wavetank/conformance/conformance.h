@@ -159,7 +159,7 @@ void conformance_work(const conformance *c, const conformance_task *task, const 
 bool conformance_is_slow(const search_verdict *result);
 /* Whether a replay must go past failed expectations to reach this result. */
 bool conformance_keeps_going(const search_verdict *result);
-/* Returns the caveats of a passed scenario, such as "line 5 did not complete", or NULL. */
+/* Returns the caveats of a scenario that has passed, such as "line 5 never ran", or NULL. */
 const char *conformance_omissions(const search_verdict *result);
 /* Makes a result whose cause is its title.  The message becomes one printable line. */
 search_verdict conformance_result_of(search_result class, const char *title,
