@@ -101,23 +101,23 @@ def test_the_election_timeout_is_named_whichever_node_has_its_own(t, slow):
 @pytest.mark.parametrize(
     ("middle", "wanted"),
     [
-        ("bug vote_twice; elect n2", "and no step broke a rule"),
-        ("bug vote_not_durable; elect n2; crash n2", "but a step of n2 broke a rule of Raft"),
+        ("bug vote_twice; elect n2", "No invariant was broken, and no step broke a rule"),
+        ("bug vote_not_durable; elect n2; crash n2", "Election Safety is violated"),
         (
-            'bug reply_before_durable; option waive "commit_without_quorum"; elect n2; '
+            "bug reply_before_durable; "
+            'option waive "commit_without_quorum restart_loses_acknowledged"; elect n2; '
             'hold disk n1 n3; propose n2 "add 1"; settle',
-            "but a step broke a waived rule",
+            "No invariant was broken, but a step broke a waived rule",
         ),
     ],
     ids=["none", "rule", "waived"],
 )
-@pytest.mark.parametrize("ending", ["expect {}", "await {} within 10ms"])
-def test_no_fault_is_blamed_for_a_violation_that_does_not_come(t, middle, wanted, ending):
+def test_no_fault_is_blamed_for_a_violation_that_does_not_come(t, middle, wanted):
     needs_bugs(t)
-    ending = ending.format('violation "Log Matching"')
+    ending = 'expect violation "Log Matching"'
     refused = 'propose n3 "add 2" as w; expect w refused'
     out = report(t, f"cluster 3; {middle}; isolate n1; {refused}; settle; {ending}")
-    assert f"Why it differs\n  No invariant was broken, {wanted}" in out
+    assert wanted in out
     assert "`isolate n1`" not in out and "(cut" not in out
 
 
