@@ -80,7 +80,7 @@ static void write_node(const sim_config *config, sim_id id, sim_text *out)
 
 static void write_nodes(const sim_config *config, sim_set nodes, sim_text *out)
 {
-    if (!nodes)
+    if (!nodes) /* as in `config n1 n2 learners nobody` */
         sim_text_put(out, "nobody");
     for (sim_id id = 0; (id = sim_next(nodes, id));) {
         write_node(config, id, out);
