@@ -44,8 +44,9 @@ def expect_annotated(t, wanted, *options, code=0):
 
 
 def events(t):
-    *lines, footer = t.lines("out/json/x.trace.jsonl")[1:]
-    return [*lines, footer.partition('"file_checksum"')[0]]
+    *lines, footer = map(json.loads, t.lines("out/json/x.trace.jsonl")[1:])
+    del footer["file_checksum"]
+    return [*lines, footer]
 
 
 def test_each_line_gets_its_effect(t):
@@ -307,7 +308,7 @@ def test_any_engine_is_annotated(t):
     lines = annotate(t, bare(EXAMPLE), "--engine", engine).splitlines()
     lines.remove("engine my_raft")
     state = {}
-    for event in map(json.loads, events(t)):
+    for event in events(t):
         if event.get("line") == 2 and event["node"] == "n1":
             state.update(event.get("state", {}))
     check(f"# n1 leader T{state['term']}" in lines[1], lines)
