@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from harness import ROOT
+from hosted_library import built_engine
 from summary_claims import sentences_of
 
 LED = "cluster 3\nelect n1\n"
@@ -65,6 +66,24 @@ def test_a_request_is_counted_with_its_replies(t):
     counts = re.findall(r"(?m)^InstallSnapshot(?:Reply)? .*\((\d+) more follow\)", told)
     assert len(counts) == 2 and counts[0] == counts[1], told
     assert re.search(r"times since \d+ ms", told) and "earlier step" not in told
+
+
+@pytest.mark.parametrize("options", [["--for", "paper"], ["--hide", "time", "--for", "paper"]])
+def test_a_count_has_its_duration_in_a_picture_without_times(t, options):
+    text = UNHEARD_SNAPSHOT + "await n1 sees n2 match 2 within 300ms\n"
+    render(t, text, "a.svg", *options).expect(0)
+    words = " ".join(re.findall(r">([^<>]+)<", t.read("a.svg")))
+    assert re.search(r"times in the last \d+ms", words) and "earlier step" not in words, words
+
+
+@pytest.mark.slow
+def test_members_are_only_requested_until_the_change_is_in_effect(t):
+    start = "cluster 4\nelect n1\ncrash n3 n4\nremove n4 as undo\nadvance 1s\n"
+    scenario = t.write("a.scenario", start + "restart n4\nawait undo ok within 2s\n")
+    options = "render", "--summary", "--text", scenario
+    t.wavetank(*options).expect(0, out="members n1 n2 n3\n", not_out="(requested)")
+    on_etcd = t.wavetank(*options, "--engine", built_engine("etcd", "etcd"))
+    on_etcd.expect(0, out="not committed; members n1 n2 n3 (requested)")
 
 
 def test_a_held_message_shares_no_row(t):
@@ -163,6 +182,20 @@ def test_an_outage_names_a_rule_only_if_it_needs_it(t, rule, noun):
     assert f"{noun} messages (line 5)" in needed and "the crash of n3" in needed
     needless = summary(t, start + "pause n1\nadvance 140ms\nresume n1\nadvance 400ms\n")
     assert "caused by the pause of n1" in needless and "messages (line" not in needless
+
+
+def test_a_picture_names_a_kind_of_fault_once(t):
+    text = 'cluster 3\noption check_quorum on\nelect n1\nload "add 1" every 50ms\nadvance 200ms\n'
+    text += "cut n2 -> n1\ncut n3 -> n1\nadvance 1s\n"
+    assert "caused by the cut: " in story(t, text)
+    assert "caused by the cut (line 6) and the cut (line 7)" in summary(t, text)
+
+
+def test_a_reply_has_waited_for_the_disk_since_its_own_request(t):
+    lines = 'converge\ncrash n3\ndisk n2 slow 120ms\npropose n1 "add 1" as w\nadvance 300ms\n'
+    told = story(t, LED + lines + "restart n3\nadvance 300ms\n")
+    # The reply to a heartbeat arrives first.  That heartbeat came 50 ms after the write began.
+    assert re.search(r"heartbeat T1.*\n.*waited 6\dms for the disk", told), told
 
 
 def test_an_outage_names_the_rule_that_costs_the_leader_its_office(t):

@@ -171,7 +171,7 @@ void trace_story_print(const trace *t, const trace_summary *story, size_t column
     put_line(*t->header.title ? t->header.title : "A run", columns, out);
     trace_summary_print(t, story, columns, out);
     if (!t->imported)
-        put_line(STORY_LEGEND, columns, out);
+        put_line("routine messages are folded; --messages draws all", columns, out);
 }
 
 void trace_summary_story(const trace *t, sim_text *out)

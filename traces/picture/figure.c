@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "traces/model/event_times.h"
+#include "traces/model/phrases.h"
 #include "traces/model/requests/clients.h"
 #include "traces/model/typed_fields.h"
 #include "traces/picture/load_lifelines.h"
@@ -139,17 +140,23 @@ static size_t citation_bytes(const char *text)
     return (size_t)((*list_end == ')' ? list_end : at + digits) - text);
 }
 
-/* What takes the place of " since event 12": its time, if the picture has times. */
-static const char *since_words(excerpt *s, const char *citation)
+/* What takes the place of " since event 12": " since 335 ms" if the picture has times, and else
+ * " in the last 280ms". */
+static const char *since_words(excerpt *s, const char *citation, sim_us now_us)
 {
     static const char lead[] = SINCE "event ";
     const trace_event *e =
         sim_starts_with(citation, lead)
             ? trace_event_numbered(s->t, strtoull(citation + strlen(lead), NULL, 10))
             : NULL;
-    if (!e || s->hides_time || s->options.medium || s->t->imported)
+    const bool has_times = !s->hides_time && !s->options.medium && !s->t->imported;
+    if (e && has_times)
+        return words_join(&s->arena, SINCE, words_number(&s->arena, e->at_us / 1000), " ms",
+                          NULL);
+    if (!e || e->at_us + 1000 > now_us)
         return SINCE "an earlier step";
-    return words_join(&s->arena, SINCE, words_number(&s->arena, e->at_us / 1000), " ms", NULL);
+    return words_join(&s->arena, " in the last ",
+                      trace_duration((now_us - e->at_us) / 1000 * 1000).text, NULL);
 }
 
 const char *figure_without_advice(excerpt *s, const char *text)
@@ -163,7 +170,7 @@ const char *figure_without_advice(excerpt *s, const char *text)
                       NULL);
 }
 
-const char *figure_without_numbers(excerpt *s, const char *text)
+const char *figure_without_numbers(excerpt *s, const char *text, sim_us now_us)
 {
     sim_text out = sim_text_of("");
     while (*text) {
@@ -171,7 +178,8 @@ const char *figure_without_numbers(excerpt *s, const char *text)
         sim_text_add(&out, text, !bytes);
         sim_text_put(&out, bytes && sim_starts_with(text, UNTIL) ? UNTIL "a later step" : "");
         sim_text_put(&out, bytes && sim_starts_with(text, BECAUSE) ? BECAUSE "a step" : "");
-        sim_text_put(&out, bytes && sim_starts_with(text, SINCE) ? since_words(s, text) : "");
+        if (bytes && sim_starts_with(text, SINCE))
+            sim_text_put(&out, since_words(s, text, now_us));
         text += bytes ? bytes : 1;
     }
     return sim_arena_keep(&s->arena, &out);

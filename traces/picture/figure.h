@@ -22,8 +22,8 @@ bool figure_answer_is_in_doubt(excerpt *s, const trace_event *answer);
 /* Appends a column for each client of the section.  More than four share one. */
 void figure_add_columns(excerpt *s);
 
-/* "n2 is down (line 6)." becomes "n2 is down." */
-const char *figure_without_numbers(excerpt *s, const char *text);
+/* "n2 is down (line 6)." becomes "n2 is down."  The text speaks at the time now_us. */
+const char *figure_without_numbers(excerpt *s, const char *text, sim_us now_us);
 /* The reader of a picture is not its author, and can try nothing.  So "No timer fires; try
  * `advance`." becomes "No timer fires." */
 const char *figure_without_advice(excerpt *s, const char *text);

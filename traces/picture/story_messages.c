@@ -5,6 +5,7 @@
  */
 #include "sim/base/compare.h"
 #include "traces/model/phrases.h"
+#include "traces/model/replies.h"
 #include "traces/picture/diagram.h"
 #include "traces/picture/summary_teller.h"
 #include "traces/text/fates.h"
@@ -55,10 +56,11 @@ static const char *milliseconds(const teller *w, sim_us us)
     return JOIN(w, trace_duration(us / 1000 * 1000).text);
 }
 
-/* "90ms ", or "" if it is too short to tell or differs among the peers. */
+/* "90ms ", or "" if it is unknown, too short to tell, or differs among the peers. */
 static const char *disk_wait_words(const teller *w, const trace_event *reply)
 {
-    const sim_us us = reply->at_us - trace_delivery_behind(w->s->t, reply)->at_us;
+    const trace_event *request = trace_model_request(w->s->model, reply);
+    const sim_us us = request ? reply->at_us - request->at_us : 0;
     return us < 1000 || w->x->message->ends_n > 1 ? "" : JOIN(w, milliseconds(w, us), " ");
 }
 

@@ -37,7 +37,6 @@ typedef enum legend_item {
     COMMITTED,
     ONE_WAY,
     FOLDED,
-    FOLDED_BRIEFLY,
     LOAD_OMITTED,
     LEGEND_ITEMS
 } legend_item;
@@ -75,8 +74,7 @@ static const char *const texts[LEGEND_ITEMS] = {
     [UNCOMMITTED] = "faint: not committed",
     [COMMITTED] = "underlined: committed",
     [ONE_WAY] = "››: only this way works",
-    [FOLDED] = STORY_LEGEND,
-    [FOLDED_BRIEFLY] = "routine messages are folded",
+    [FOLDED] = "routine messages are folded",
     [LOAD_OMITTED] = "the load's later requests are left out",
 };
 
@@ -210,7 +208,7 @@ int32_t summary_legend_draw(const layout *l, int32_t from, int32_t to, sim_text 
     has[VARIANT] = has[ENTRY] && l->s->variants.n;
     has[ONE_WAY] = l->s->options.story && has[CUT_LINK] && has_one_way_cut(l, from, to);
     if (l->s->options.story && !l->s->t->imported)
-        has[l->compact ? FOLDED_BRIEFLY : FOLDED] = true;
+        has[FOLDED] = true;
     has[LOAD_OMITTED] = l->s->has_told_load && (size_t)l->rows_n < l->s->moments.n;
     if (l->s->options.story)
         shorten_for_story(l, has);

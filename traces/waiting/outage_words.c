@@ -45,19 +45,20 @@ typedef struct causes {
     cause at[CAUSES_MAX];
     uint32_t n;
     bool has_more;
+    bool cites_lines;
 } causes;
 
-static uint32_t line_of(const cause *c)
+static uint32_t line_of(const causes *all, const cause *c)
 {
-    return c->event ? c->event->line : 0;
+    return all->cites_lines && c->event ? c->event->line : 0;
 }
 
 /* The same fault of several nodes in one line is one cause. */
 static void add_cause(causes *all, cause c)
 {
     uint32_t i = 0;
-    while (i < all->n &&
-           (strcmp(all->at[i].noun, c.noun) != 0 || line_of(&all->at[i]) != line_of(&c)))
+    while (i < all->n && (strcmp(all->at[i].noun, c.noun) != 0 ||
+                          line_of(all, &all->at[i]) != line_of(all, &c)))
         i++;
     if (i < all->n)
         all->at[i].nodes |= c.nodes;
@@ -225,10 +226,11 @@ static const char *crashed_site(const trace *t, const cause *c)
     return c->nodes & ~crashed ? NULL : trace_whole_site(t, crashed);
 }
 
-void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out)
+void trace_outage_cause(const trace_elections *account, const trace_outage *o, bool cites_lines,
+                        sim_text *out)
 {
     const trace *t = trace_model_trace(trace_elections_model(account));
-    causes all = {.n = 0};
+    causes all = {.cites_lines = cites_lines};
     find_causes(account, o, &all);
     sim_text_put(out, "");
     for (uint32_t i = 0; i < all.n; i++) {
@@ -241,8 +243,8 @@ void trace_outage_cause(const trace_elections *account, const trace_outage *o, s
             sim_text_put(out, site);
         else if (c->noun[before])
             put_servers(t, c->nodes, out);
-        if (line_of(c))
-            sim_text_format(out, " (line %u)", line_of(c));
+        if (line_of(&all, c))
+            sim_text_format(out, " (line %u)", line_of(&all, c));
     }
     sim_text_put(out, all.has_more ? " and other faults" : "");
 }

@@ -13,8 +13,10 @@ static inline const char *trace_request_noun(const sim_service_client *client)
 }
 
 /* Appends what its path has waited for longest, or nothing if the trace does not show that.
- * The account must have read the whole outage. */
-void trace_outage_cause(const trace_elections *account, const trace_outage *o, sim_text *out);
+ * The account must have read the whole outage.  Without `cites_lines`, two cuts are "the cut".
+ */
+void trace_outage_cause(const trace_elections *account, const trace_outage *o, bool cites_lines,
+                        sim_text *out);
 /* Appends a clause for each fate, in the order in which they first occur.  If there are more
  * than `clauses_max`, it takes the most frequent, and counts the other failures together.
  * `committed` says of each request whether it has taken effect although it failed. */

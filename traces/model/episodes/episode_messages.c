@@ -6,9 +6,9 @@
  *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
  *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
  *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
- *     lost       a request of the script has caused it, and is delayed or waits at the next
- * fault answered   its reply has an episode, and no other episode shows the entries that it
- * brings outdated   it is an append or a snapshot of a term that its receiver has left
+ *     lost       the script's request behind it is delayed, or waits at the next fault
+ *     answered   its reply has an episode, and no other episode shows its entries
+ *     outdated   it is an append or a snapshot of a term that its receiver has left
  *
  * A run with a load has too many of the following, so they count only in other runs:
  *
