@@ -200,6 +200,9 @@ def test_each_mistake_is_told(t):
         r.expect(1, out=f"wrong   {trial}".ljust(26) + says)
         lines = re.findall("^wrong .*", r.out, re.M)
         check(all(line.count("is violated") < 2 for line in lines), "it is told twice\n" + r.out)
+        replay = re.search("replay: wavetank (.*)", r.out)[1].split()
+        t.wavetank(*replay, env={"MISTAKE": mistake}).expect(1)
+        t.wavetank(*replay).expect(0)
 
 
 @pytest.mark.slow

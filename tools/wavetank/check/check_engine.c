@@ -407,7 +407,7 @@ static int check_here(const sim_engine *e, const char *command, bool quiet, uint
 {
     session s = {.engine = e, .command = command, .quiet = quiet, .waivers.waived = waived};
     const bool is_complete = play_all(&s);
-    if ((s.wrong || !quiet) && s.has_waivable_violation && !s.contradiction.len)
+    if (s.wrong && s.has_waivable_violation && !s.contradiction.len)
         tell_needed_waivers(&s);
     sim_text omissions = {0};
     not_judged_put(not_judged_of(e) | (not_judged_until_success(e) & ~s.shown), &omissions);

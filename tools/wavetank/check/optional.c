@@ -12,7 +12,7 @@ bool try_campaign(trial *a)
     if (!trial_boot(a, NULL))
         return false;
     const bool good = trial_do(a, DO_CAMPAIGN, 1) && trial_settle(a);
-    return trial_expect(a, good && trial_view(a, 1)->role == SIM_LEADER,
+    return trial_expect(a, good && trial_has_role(a, 1, SIM_LEADER),
                         "n1 was told to stand for election, and is %s of term %" PRIu64,
                         sim_role_name(trial_view(a, 1)->role), trial_view(a, 1)->term);
 }
@@ -20,9 +20,11 @@ bool try_campaign(trial *a)
 bool try_step_down(trial *a)
 {
     return trial_lead(a) &&
-           trial_expect(a, trial_do(a, DO_STEP_DOWN, 1), "%s", a->error.text) &&
-           trial_expect(a, trial_view(a, 1)->role != SIM_LEADER,
-                        "n1 was told to step down, and leads on");
+           trial_expect(a, trial_line(a, trial_do(a, DO_STEP_DOWN, 1), "expect not n1 leader"),
+                        "%s", a->error.text) &&
+           trial_expect(
+               a, trial_line(a, trial_view(a, 1)->role != SIM_LEADER, "expect not n1 leader"),
+               "n1 was told to step down, and leads on");
 }
 
 bool try_transfer(trial *a)
@@ -31,8 +33,9 @@ bool try_transfer(trial *a)
         return false;
     const uint64_t id = sim_transfer(a->t, 1, 2, "it", &a->error);
     trial_record(a, id, "transfer n1 -> n2");
+    trial_name(a, id);
     return trial_settle(a) &&
-           trial_expect(a, trial_view(a, 2)->role == SIM_LEADER,
+           trial_expect(a, trial_has_role(a, 2, SIM_LEADER),
                         "n1 was told to hand leadership over to n2, which is %s",
                         sim_role_name(trial_view(a, 2)->role)) &&
            trial_heartbeat(a, 2) && trial_answered(a, id, "the transfer");
@@ -44,12 +47,14 @@ static bool read_value(trial *a, sim_read_mode mode, const char *what)
         return false;
     const uint64_t id = sim_read(a->t, 1, "get", 3, mode, "read", &a->error);
     trial_record(a, id, "read n1 \"get\" %s", mode == SIM_READ_LEASE ? "lease" : "index");
+    trial_name(a, id);
     if (!trial_settle(a) || !trial_heartbeat(a, 1) || !trial_answered(a, id, what))
         return false;
     sim_request r;
     sim_request_of(a->t, id, &r);
-    return trial_expect(a, strcmp(r.answer, "5") == 0, "%s is answered with '%s', not '5'",
-                        what, r.answer);
+    return trial_expect(
+        a, trial_line(a, strcmp(r.answer, "5") == 0, "expect r%" PRIu64 " ok \"5\"", id),
+        "%s is answered with '%s', not '5'", what, r.answer);
 }
 
 bool try_read(trial *a)
@@ -75,14 +80,25 @@ static bool change(trial *a, sim_change what, sim_id who, const sim_membership *
     assert(wanted ? wanted->voters == (sim_one(1) | sim_one(2) | sim_one(4)) : who == 4);
     const uint64_t id = sim_change_members(a->t, 1, what, who, wanted, "change", &a->error);
     trial_record(a, id, "%s at n1", lines[what]);
+    trial_name(a, id);
     return trial_settle(a) && trial_heartbeat(a, 1) && trial_answered(a, id, words);
+}
+
+static const char *names_of(sim_set voters)
+{
+    if (!sim_has(voters, 4))
+        return "n1 n2 n3";
+    return sim_has(voters, 3) ? "n1 n2 n3 n4" : "n1 n2 n4";
 }
 
 static bool has_members(trial *a, sim_set voters, sim_set learners)
 {
     const sim_view *v = trial_view(a, 1);
     return trial_expect(
-        a, v->voters == voters && v->learners == learners && !v->outgoing,
+        a,
+        trial_line(a, v->voters == voters && v->learners == learners && !v->outgoing,
+                   "expect n1 config %s and n1 learners %s", names_of(voters),
+                   learners ? "n4" : "nobody"),
         "the change is answered, and n1 says otherwise in `members`: it has %" PRIu32
         " voters and %" PRIu32 " learners%s",
         sim_count(v->voters), sim_count(v->learners),
@@ -146,7 +162,7 @@ static bool expect_snapshot(trial *a, uint64_t request)
         return false;
     }
     return trial_expect(
-        a, false,
+        a, trial_line(a, false, "expect r%" PRIu64 " ok", request),
         "n1 has applied a command, but takes no snapshot when it is asked "
         "to, neither as a leader nor as a follower: `compact` in the answer to `snapshot`");
 }
@@ -190,14 +206,18 @@ bool try_snapshot(trial *a)
     trial_heal(a);
     if (!catch_up(a, 1) ||
         !trial_expect(
-            a, trial_view(a, 3)->last.index >= trial_view(a, 1)->snapshot.index,
+            a,
+            trial_line(a, trial_view(a, 3)->last.index >= trial_view(a, 1)->snapshot.index,
+                       "expect n3.last >= n1.snapshot"),
             "n3 lacks what n1 has only in its snapshot, and does not get that: `install`") ||
         !trial_shows(a, 3, "5"))
         return false;
     return trial_expect(a, trial_do(a, DO_CRASH, 1) && trial_do(a, DO_RESTART, 1), "%s",
                         a->error.text) &&
            trial_expect(
-               a, trial_view(a, 1)->commit >= trial_view(a, 1)->snapshot.index,
+               a,
+               trial_line(a, trial_view(a, 1)->commit >= trial_view(a, 1)->snapshot.index,
+                          "expect n1.commit >= n1.snapshot"),
                "n1 comes back with a snapshot, and says that less than it is committed") &&
            trial_elect(a, 2, 3) && trial_heartbeat(a, 2) && trial_shows(a, 1, "5");
 }
@@ -300,8 +320,12 @@ bool try_match(trial *a)
     trial_do(a, DO_ISOLATE, 3);
     return trial_propose(a, 1, "add 5") &&
            trial_expect(a,
-                        sim_match(a->t, 1, 2) == trial_view(a, 1)->last.index &&
-                            sim_match(a->t, 1, 3) == before,
+                        trial_line(a,
+                                   sim_match(a->t, 1, 2) == trial_view(a, 1)->last.index &&
+                                       sim_match(a->t, 1, 3) == before,
+                                   "expect n1 sees n2 match %" PRIu64
+                                   " and n1 sees n3 match %" PRIu64,
+                                   trial_view(a, 1)->last.index, before),
                         "n2 and n3 have acknowledged %" PRIu64 " and %" PRIu64
                         ", but `match` of n1 has %" PRIu64 " and %" PRIu64,
                         trial_view(a, 1)->last.index, before, sim_match(a->t, 1, 2),
@@ -320,14 +344,15 @@ bool try_pre_vote(trial *a)
             "asks for it");
     return trial_expect(
                a,
-               trial_view(a, 1)->role == SIM_PRE_CANDIDATE &&
-                   trial_view(a, 1)->term == a->booted.term,
+               trial_line(a,
+                          trial_view(a, 1)->role == SIM_PRE_CANDIDATE &&
+                              trial_view(a, 1)->term == a->booted.term,
+                          "expect n1 pre_candidate term %" PRIu64, a->booted.term),
                "with pre_vote n1 asks before it starts an election: a pre_candidate of "
                "term %" PRIu64 ", not %s of term %" PRIu64,
                a->booted.term, sim_role_name(trial_view(a, 1)->role), trial_view(a, 1)->term) &&
            trial_settle(a) &&
-           trial_expect(a, trial_view(a, 1)->role == SIM_LEADER,
-                        "n1 is not elected with pre_vote");
+           trial_expect(a, trial_has_role(a, 1, SIM_LEADER), "n1 is not elected with pre_vote");
 }
 
 bool try_check_quorum(trial *a)
@@ -336,8 +361,9 @@ bool try_check_quorum(trial *a)
         return false;
     trial_do(a, DO_ISOLATE, 1);
     return trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text) &&
-           trial_expect(a, trial_view(a, 1)->role != SIM_LEADER,
-                        "n1 has heard nobody for two seconds with check_quorum, and leads on");
+           trial_expect(
+               a, trial_line(a, trial_view(a, 1)->role != SIM_LEADER, "expect not n1 leader"),
+               "n1 has heard nobody for two seconds with check_quorum, and leads on");
 }
 
 bool try_busy(trial *a)
@@ -349,7 +375,7 @@ bool try_busy(trial *a)
     trial_do(a, DO_HEARTBEAT, 1);
     return trial_expect(a, trial_do(a, DO_BUSY, 2), "%s", a->error.text) &&
            trial_expect(
-               a, trial_do(a, DO_BUSY, 1),
+               a, trial_line(a, trial_do(a, DO_BUSY, 1), "expect n1.commit == n1.last"),
                "n2 does not reply after its last message, which came without `more`") &&
            trial_heartbeat(a, 1) && trial_shows(a, 2, "7");
 }

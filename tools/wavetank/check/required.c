@@ -19,12 +19,12 @@ bool try_start(trial *a)
     if (!trial_boot(a, NULL))
         return false;
     for (sim_id id = 1; id <= 3; id++) {
-        if (!trial_expect(a, trial_view(a, id)->role == SIM_FOLLOWER,
+        if (!trial_expect(a, trial_has_role(a, id, SIM_FOLLOWER),
                           "after `start` n%d is %s, not follower", id,
                           sim_role_name(trial_view(a, id)->role)))
             return false;
         if (!trial_expect(
-                a, trial_is_armed(a, id, SIM_TIMER_ELECTION),
+                a, trial_has_timer(a, id, SIM_TIMER_ELECTION),
                 "after `start` n%d has not started its election timer: nobody would ever "
                 "stand for election",
                 id))
@@ -45,26 +45,31 @@ bool try_timeout(trial *a)
             "the engine declares `always_pre_vote`, but reports an election without one");
     const char *sent = trial_first_message(a);
     const bool asks = sent && sim_is_about_votes(sim_message_classify(sent));
-    return trial_expect(a, v->role != SIM_FOLLOWER || v->term > a->booted.term || !asks,
+    return trial_expect(a,
+                        trial_line(a,
+                                   v->role != SIM_FOLLOWER || v->term > a->booted.term || !asks,
+                                   "expect not n1 follower"),
                         "after `timer election` n1 sends a %s, but reports the role follower: "
                         "report `pre_candidate` while it asks for pre-votes",
                         sent ? sent : "") &&
            trial_expect(
-               a, v->role != SIM_FOLLOWER || v->term,
+               a, trial_line(a, v->role != SIM_FOLLOWER || v->term, "expect not n1 follower"),
                "after `timer election` n1 stays follower of term 0: it neither started an "
                "election nor said why not") &&
-           trial_expect(a, v->role != SIM_FOLLOWER,
+           trial_expect(a, trial_line(a, v->role != SIM_FOLLOWER, "expect not n1 follower"),
                         "after `timer election` n1 is in term %" PRIu64
                         ", and still a follower",
                         v->term) &&
            trial_expect(
-               a, !a->engine->always_pre_vote || v->term == a->booted.term,
+               a,
+               trial_line(a, !a->engine->always_pre_vote || v->term == a->booted.term,
+                          "expect n1 term %" PRIu64, a->booted.term),
                "the engine declares always_pre_vote, but n1 enters a new term at once") &&
-           trial_expect(a, sim_queue_length(a->t) > 0,
+           trial_expect(a, trial_line(a, sim_queue_length(a->t) > 0, "expect queue at least 1"),
                         "after `timer election` n1 is %s, and has asked nobody for a vote",
                         sim_role_name(v->role)) &&
            trial_expect(
-               a, trial_is_armed(a, 1, SIM_TIMER_ELECTION),
+               a, trial_has_timer(a, 1, SIM_TIMER_ELECTION),
                "after `timer election` n1 has not started the timer anew: when votes are "
                "split, "
                "nobody would try again");
@@ -73,6 +78,12 @@ bool try_timeout(trial *a)
 static bool is_waived(const trial *a, check_rule rule)
 {
     return a->session->waivers.waived & check_waiver_of(rule);
+}
+
+static bool has_committed_log(void *self)
+{
+    const sim_view *v = trial_view(self, 1);
+    return v->commit == v->last.index;
 }
 
 bool try_votes(trial *a)
@@ -92,25 +103,31 @@ bool try_votes(trial *a)
             a, CONTRADICTS_DEVIATION,
             "the engine declares that it has no `no_op`, but a new leader appends one");
     return trial_expect(
-               a, voter->vote == 1,
+               a, trial_line(a, voter->vote == 1, "expect n2 vote n1 or n3 vote n1"),
                "n1 has asked n2 and n3, and neither reports a vote for it in its state") &&
-           trial_expect(a, v->role == SIM_LEADER || voter->term == v->term,
+           trial_expect(a,
+                        trial_line(a, v->role == SIM_LEADER || voter->term == v->term,
+                                   "expect n1 leader"),
                         "n1 has asked for votes in term %" PRIu64
                         ", but the replies grant them in term %" PRIu64
                         ": does the library get the term of each message?",
                         v->term, voter->term) &&
-           trial_expect(a, v->role == SIM_LEADER,
+           trial_expect(a, trial_line(a, v->role == SIM_LEADER, "expect n1 leader"),
                         "n1 got the votes of all, and is %s of term %" PRIu64,
                         sim_role_name(v->role), v->term) &&
-           trial_expect(a, trial_is_armed(a, 1, SIM_TIMER_HEARTBEAT),
+           trial_expect(a, trial_has_timer(a, 1, SIM_TIMER_HEARTBEAT),
                         "n1 is elected and has not started its heartbeat timer") &&
-           trial_expect(a, v->last.index > a->booted.last.index,
+           trial_expect(a,
+                        trial_line(a, v->last.index > a->booted.last.index,
+                                   "expect n1.last > %" PRIu64, a->booted.last.index),
                         "n1 is elected and appends nothing: greet with \"no_op\": false") &&
            trial_expect(
-               a, !denies_no_op || v->last.index == with_one_entry,
+               a,
+               trial_line(a, !denies_no_op || v->last.index == with_one_entry,
+                          "expect n1.last == %" PRIu64, with_one_entry),
                "n1 is elected and appends an entry, which its greeting (no_op) denies") &&
            (v->commit == v->last.index || trial_heartbeat(a, 1)) &&
-           trial_expect(a, v->commit == v->last.index,
+           trial_expect(a, trial_await(a, has_committed_log, a, "n1.commit == n1.last"),
                         "the log of n1 ends at %" PRIu64
                         " and all have it, and n1 has committed %" PRIu64
                         ": did it learn from `written` that its own disk has it?",
@@ -164,7 +181,7 @@ bool try_sole_voter(trial *a)
     for (int i = 0; i < STEPS_MAX && trial_view(a, 1)->role != SIM_LEADER; i++)
         trial_advance(a, STEP_US);
     if (!trial_expect(
-            a, trial_view(a, 1)->role == SIM_LEADER,
+            a, trial_has_role(a, 1, SIM_LEADER),
             "n1 is the only voter, and is still %s two seconds after its timeout: its "
             "own vote is a majority",
             sim_role_name(trial_view(a, 1)->role)) ||
@@ -187,7 +204,11 @@ bool try_slow_disk(trial *a)
     trial_do(a, DO_HOLD_DISK, 2);
     if (!trial_expect(a, trial_do(a, DO_TIMEOUT, 1), "%s", a->error.text) || !trial_settle(a) ||
         !trial_expect(
-            a, trial_view(a, 1)->role != SIM_LEADER || is_waived(a, RULE_restart_lowers_vote),
+            a,
+            trial_line(a,
+                       trial_view(a, 1)->role != SIM_LEADER ||
+                           is_waived(a, RULE_restart_lowers_vote),
+                       "expect not n1 leader"),
             "n2 tells n1 of its vote before its disk has it: after a crash it would vote "
             "again. Save first, and send when that is written"))
         return false;
@@ -204,9 +225,9 @@ bool try_heartbeat(trial *a)
     if (!trial_lead(a))
         return false;
     for (sim_id id = 2; id <= 3; id++)
-        if (!trial_expect(a, trial_view(a, id)->leader == 1,
-                          "n%d got a heartbeat of n1, and does not say that n1 is its leader",
-                          id))
+        if (!trial_expect(
+                a, trial_line(a, trial_view(a, id)->leader == 1, "expect n%d follows n1", id),
+                "n%d got a heartbeat of n1, and does not say that n1 is its leader", id))
             return false;
     const uint64_t term = trial_view(a, 1)->term;
     if (!trial_expect(a, trial_advance(a, 2000000), "%s", a->error.text))
@@ -214,12 +235,12 @@ bool try_heartbeat(trial *a)
     /* a->heartbeat is the name of the heartbeat's type if that is none of Raft's, or NULL. */
     const bool lasts = trial_view(a, 1)->role == SIM_LEADER && trial_view(a, 1)->term == term;
     return trial_expect(
-               a, lasts || !a->heartbeat,
+               a, trial_line(a, lasts || !a->heartbeat, "expect n1 leader term %" PRIu64, term),
                "the heartbeat of n1 is a message of the type %s, and within two seconds "
                "another node started an election: the adapter must start the election "
                "timer anew for that type, as for an AppendEntries",
                a->heartbeat ? a->heartbeat : "") &&
-           trial_expect(a, lasts,
+           trial_expect(a, trial_line(a, lasts, "expect n1 leader term %" PRIu64, term),
                         "n1 leads and is heard, and within two seconds another node started an "
                         "election: who hears a leader starts its election timer anew");
 }
@@ -240,7 +261,9 @@ bool try_propose(trial *a)
     const uint64_t id = trial_submit(a, 2, "add 1");
     return trial_settle(a) && sim_request_of(a->t, id, &r) &&
            trial_expect(
-               a, r.status != SIM_STATUS_PENDING,
+               a,
+               trial_line(a, r.status != SIM_STATUS_PENDING, "expect not r%" PRIu64 " pending",
+                          id),
                "n2 follows n1, and gets a command, but neither refuses it (not_leader) "
                "nor gets it committed through n1");
 }
@@ -255,17 +278,22 @@ bool try_crash(trial *a)
     const bool has_vote = trial_view(a, 1)->vote == before.vote;
     /* The checkers would tell the same at the restart, as a rule that can be waived. */
     a->session->has_waivable_violation |= has_term && !has_vote;
-    if (!trial_expect(a, has_term && (has_vote || is_waived(a, RULE_restart_lowers_vote)),
-                      "n1 was in term %" PRIu64 " with a vote, and its disk has term %" PRIu64
-                      ": it has to `save` both",
-                      before.term, trial_view(a, 1)->term) ||
+    if (!trial_expect(
+            a,
+            trial_line(a, has_term && (has_vote || is_waived(a, RULE_restart_lowers_vote)),
+                       "restart n1\nexpect n1 term %" PRIu64, before.term),
+            "n1 was in term %" PRIu64 " with a vote, and its disk has term %" PRIu64
+            ": it has to `save` both",
+            before.term, trial_view(a, 1)->term) ||
         !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
         return false;
     trial_do(a, DO_RESTART, 1);
     if (!trial_view(a, 1)->term || sim_failure(a->t))
         sim_text_set(&a->advice,
                      "if the library keeps nothing on disk, list `restarts` in `cannot`");
-    if (!trial_expect(a, trial_view(a, 1)->term >= before.term,
+    if (!trial_expect(a,
+                      trial_line(a, trial_view(a, 1)->term >= before.term,
+                                 "expect n1.term >= %" PRIu64, before.term),
                       "n1 comes back in term %" PRIu64 ", and its disk had %" PRIu64,
                       trial_view(a, 1)->term, before.term) ||
         !trial_heartbeat(a, 2) || !trial_shows(a, 1, "7") || !trial_shows(a, 3, "7"))
@@ -308,7 +336,7 @@ bool try_deposed(trial *a)
     if (trial_view(a, 1)->term == term)
         return trial_give_up(a, "n3 has not deposed n1, as with pre-votes");
     return trial_expect(
-        a, trial_view(a, 1)->role != SIM_FOLLOWER || trial_is_armed(a, 1, SIM_TIMER_ELECTION),
+        a, trial_view(a, 1)->role != SIM_FOLLOWER || trial_has_timer(a, 1, SIM_TIMER_ELECTION),
         "n1 has stepped down for the higher term of n3, and has refused its vote, but has not "
         "started its election timer: only n1 can win, and it would never stand");
 }
@@ -323,14 +351,7 @@ bool try_conflict(trial *a)
     if (!trial_settle(a) || !trial_elect(a, 2, 3) || !trial_propose(a, 2, "add 2"))
         return false;
     trial_heal(a);
-    if (!trial_heartbeat(a, 2))
-        return false;
-    /* A deposed leader may first wait for the end of its own calls, which takes time. */
-    enum { STEP_US = 100000, STEPS_MAX = 20 };
-    for (int i = 0; i < STEPS_MAX && trial_view(a, 1)->commit < trial_view(a, 2)->commit; i++)
-        if (!trial_advance(a, STEP_US))
-            break;
-    return trial_shows(a, 1, "2");
+    return trial_heartbeat(a, 2) && trial_shows(a, 1, "2");
 }
 
 /* Time flows, with commands to all nodes.  In each of six rounds, one node is down or cut off
@@ -360,8 +381,11 @@ bool try_time(trial *a)
     return trial_expect(a, good, "%s", a->error.text) &&
            trial_expect(
                a,
-               sim_applied(a->t, 1) && sim_app_hash(a->t, 1) == sim_app_hash(a->t, 2) &&
-                   sim_app_hash(a->t, 1) == sim_app_hash(a->t, 3),
+               trial_line(
+                   a,
+                   sim_applied(a->t, 1) && sim_app_hash(a->t, 1) == sim_app_hash(a->t, 2) &&
+                       sim_app_hash(a->t, 1) == sim_app_hash(a->t, 3),
+                   "expect n1.applied > 0 and n1.state == n2.state and n1.state == n3.state"),
                "two seconds after the last crash not all nodes have the same state, or nothing "
                "was committed at all");
 }

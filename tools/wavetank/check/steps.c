@@ -8,12 +8,18 @@ bool trial_record(trial *a, bool is_done, const char *format, ...)
 {
     if (a->wrong.len) /* the scenario ends with the step that has shown it */
         return is_done;
-    /* Some trials go on after a command that was impossible, but a scenario would not. */
-    if (!is_done && !sim_violation(a->t) && !a->error.no_progress)
-        sim_text_put(&a->script, "# impossible: ");
     SIM_TEXT_FORMAT_REST(&a->script, format);
     sim_text_char(&a->script, '\n');
     return is_done;
+}
+
+uint64_t trial_name(trial *a, uint64_t request)
+{
+    if (request && !a->wrong.len) {
+        a->script.len--; /* the end of the line */
+        sim_text_format(&a->script, " as r%" PRIu64 "\n", request);
+    }
+    return request;
 }
 
 static bool crash(sim *t, sim_id id, sim_error *error)
@@ -91,13 +97,14 @@ uint64_t trial_submit(trial *a, sim_id to, const char *command)
 {
     const uint64_t id = sim_propose(a->t, to, command, strlen(command), "it", &a->error);
     trial_record(a, id, "propose n%d \"%s\"", to, command);
-    return id;
+    return trial_name(a, id);
 }
 
 uint64_t trial_snapshot(trial *a, sim_id id)
 {
     const uint64_t request = sim_snapshot_now(a->t, id, "snapshot", &a->error);
     trial_record(a, request, "snapshot n%d", id);
+    trial_name(a, request);
     /* The request waits for the library to apply the entries, which it may do on a timer. */
     for (int ms = 0; request && ms < 100 && sim_library_unapplied(a->t, id); ms += 10)
         trial_advance(a, 10000);

@@ -4,6 +4,7 @@
  * right.  Its steps are chained with &&, because each returns false at the first thing that is
  * wrong (see trial.h).  The application is a sum: after "add 5" and "add 2" it shows "7". */
 #include "tools/wavetank/check/trial.h"
+#include "scenarios/search/probes.h"
 #include "sim/engines/outside/audit.h"
 #include "sim/going_on.h"
 #include "sim/message_kind.h"
@@ -35,6 +36,45 @@ bool trial_expect(trial *a, bool good, const char *format, ...)
     return false;
 }
 
+bool trial_line(trial *a, bool good, const char *format, ...)
+{
+    if (good || a->wrong.len || sim_violation(a->t))
+        return good;
+    SIM_TEXT_FORMAT_REST(&a->script, format);
+    sim_text_char(&a->script, '\n');
+    a->script_fails = true;
+    return false;
+}
+
+bool trial_has_role(trial *a, sim_id id, sim_role role)
+{
+    return trial_line(a, trial_view(a, id)->role == role, "expect n%d %s", id,
+                      sim_role_name(role));
+}
+
+bool trial_has_timer(trial *a, sim_id id, sim_timer timer)
+{
+    return trial_line(a, sim_deadline(a->t, id, timer) != SIM_US_MAX,
+                      "section \"The timer runs\"\n%s n%d\nexpect event timer n%d",
+                      timer == SIM_TIMER_ELECTION ? "timeout" : "heartbeat", id, id);
+}
+
+bool trial_await(trial *a, sim_until_fn *holds, void *self, const char *format, ...)
+{
+    if (holds(self))
+        return true;
+    if (a->wrong.len || sim_violation(a->t))
+        return false;
+    const sim_us within =
+        search_choose_wait(a->t, &(search_move){.verb = MOVE_PROBE_WRITE}, PATIENCE_FOR_LEADER);
+    sim_text_put(&a->script, "await ");
+    SIM_TEXT_FORMAT_REST(&a->script, format);
+    sim_text_format(&a->script, " within %" PRIu64 "s\n", within / SEARCH_SECOND);
+    sim_await(a->t, within, holds, self, &a->error);
+    a->script_fails |= !holds(self);
+    return holds(self);
+}
+
 bool trial_refute(trial *a, outside_contradiction declaration, const char *facts)
 {
     if (!a->contradiction.len)
@@ -55,11 +95,6 @@ bool trial_give_up(trial *a, const char *why)
 const sim_view *trial_view(const trial *a, sim_id id)
 {
     return sim_view_of(a->t, id);
-}
-
-bool trial_is_armed(const trial *a, sim_id id, sim_timer timer)
-{
-    return sim_deadline(a->t, id, timer) != SIM_US_MAX;
 }
 
 const char *trial_first_message(const trial *a)
@@ -124,6 +159,7 @@ bool trial_boot_cluster(trial *a, uint32_t nodes, sim_set spares, const char *op
     if (a->mode)
         sim_text_format(&a->script, "option modes \"%s\"\n", a->mode);
     check_waivers_put_line(options.waive, &a->script);
+    sim_text_put(&a->script, "tolerant\n"); /* a trial goes on after an impossible command */
     outside_audit_begin(a->engine);
     a->t = sim_new(&(sim_config){.nodes = nodes,
                                  .seed = 1,
@@ -183,12 +219,12 @@ static bool beat(trial *a, sim_id leader)
 bool trial_heartbeat(trial *a, sim_id leader)
 {
     for (int i = 0; i < 3; i++)
-        if (!trial_expect(a, trial_view(a, leader)->role == SIM_LEADER,
+        if (!trial_expect(a, trial_has_role(a, leader, SIM_LEADER),
                           "n%d has stopped leading: it is %s of term %" PRIu64, leader,
                           sim_role_name(trial_view(a, leader)->role),
                           trial_view(a, leader)->term) ||
             !trial_expect(
-                a, beat(a, leader),
+                a, trial_has_timer(a, leader, SIM_TIMER_HEARTBEAT) && beat(a, leader),
                 "n%d leads, and its heartbeat timer does not run: start it anew in each "
                 "answer to `timer heartbeat`",
                 leader) ||
@@ -240,7 +276,7 @@ bool trial_elect(trial *a, sim_id id, sim_id other)
             break;
     }
     return trial_expect(
-               a, trial_view(a, id)->role == SIM_LEADER,
+               a, trial_has_role(a, id, SIM_LEADER),
                "n%d is not elected, though n%d would vote for it: it is %s of term %" PRIu64,
                id, other, sim_role_name(trial_view(a, id)->role), trial_view(a, id)->term) &&
            trial_heartbeat(a, id);
@@ -251,15 +287,28 @@ bool trial_lead(trial *a)
     return trial_boot(a, NULL) && trial_elect(a, 1, 2);
 }
 
+typedef struct asked {
+    const sim *t;
+    uint64_t request;
+} asked;
+
+static bool has_answer(void *self)
+{
+    const asked *x = self;
+    sim_request r;
+    return !sim_request_of(x->t, x->request, &r) || r.status != SIM_STATUS_PENDING;
+}
+
 bool trial_answered(trial *a, uint64_t id, const char *what)
 {
-    sim_request r = {0};
-    const bool known = id && sim_request_of(a->t, id, &r);
-    if (known && r.status == SIM_STATUS_PENDING)
-        return trial_expect(a, false, "%s is not answered, and nothing is on its way any more",
-                            what);
-    return trial_expect(a, known && r.status == SIM_STATUS_OK, "%s is refused: %s", what,
-                        known ? r.answer : a->error.text);
+    if (!id)
+        return trial_expect(a, false, "%s is refused: %s", what, a->error.text);
+    if (!trial_await(a, has_answer, &(asked){a->t, id}, "not r%" PRIu64 " pending", id))
+        return trial_expect(a, false, "%s is not answered", what);
+    sim_request r = {.answer = ""};
+    const bool is_ok = sim_request_of(a->t, id, &r) && r.status == SIM_STATUS_OK;
+    return trial_expect(a, trial_line(a, is_ok, "expect r%" PRIu64 " ok", id),
+                        "%s is refused: %s", what, r.answer);
 }
 
 /* A leader with one event loop may be waiting for a stopped server until that call times out.
@@ -286,7 +335,7 @@ bool trial_propose(trial *a, sim_id to, const char *command)
         return false;
     if (id && sim_request_of(a->t, id, &r) && r.status == SIM_STATUS_PENDING) {
         const bool is_taken_up = await_append(a, to, last, id);
-        if (!trial_expect(a, is_taken_up,
+        if (!trial_expect(a, trial_line(a, is_taken_up, "await r%" PRIu64 " ok within 2s", id),
                           "n%d leads, and neither refuses a command nor appends it to its log",
                           to) ||
             !trial_heartbeat(a, to))
@@ -295,26 +344,30 @@ bool trial_propose(trial *a, sim_id to, const char *command)
     return trial_answered(a, id, "a command to the leader");
 }
 
-/* An adapter may report a commit only once its library has applied the entry, in a wake-up. */
-static void await_late_commits(trial *a, sim_id id)
+typedef struct wanted_state {
+    const sim *t;
+    sim_id node;
+    const char *state;
+} wanted_state;
+
+static bool has_state(void *self)
 {
-    enum { WAKE_UPS_MAX = 8, WAIT_US_MAX = 20000 };
-    const sim_view *view = trial_view(a, id);
-    for (int i = 0; i < WAKE_UPS_MAX && view->commit < view->last.index; i++) {
-        const sim_us now = sim_now(a->t), at = sim_deadline(a->t, id, SIM_TIMER_WAKE);
-        if (at > now + WAIT_US_MAX || !trial_advance(a, at > now ? at - now : 1))
-            break;
-        view = trial_view(a, id);
-    }
+    const wanted_state *w = self;
+    sim_text text = sim_text_of("");
+    sim_app_show(w->t, w->node, &text);
+    const bool is_equal = strcmp(text.at, w->state) == 0;
+    sim_text_free(&text);
+    return is_equal;
 }
 
 bool trial_shows(trial *a, sim_id id, const char *state)
 {
-    await_late_commits(a, id);
+    const bool shows = trial_await(a, has_state, &(wanted_state){a->t, id, state},
+                                   "n%d state \"%s\"", id, state);
     sim_text text = sim_text_of("");
     sim_app_show(a->t, id, &text);
     const bool good = trial_expect(
-        a, strcmp(text.at, state) == 0,
+        a, shows,
         "n%d has not applied all that is committed: its sum is %s, not %s "
         "(commit %" PRIu64 ", last %" PRIu64 ")",
         id, text.at, state, trial_view(a, id)->commit, trial_view(a, id)->last.index);

@@ -41,7 +41,7 @@ typedef struct trial {
     sim_text remark;        /* on a trial that is passed, or the reason why it is not offered */
     sim_text advice;        /* for one that is wrong: how to turn off what it has checked */
     bool breaks_rule;       /* `wrong` is a violation */
-    bool script_fails;      /* by a violation, a failure of the engine or a difference */
+    bool script_fails; /* by a line, a violation, a failure of the engine or a difference */
     bool is_unsupported, has_hung;
     bool has_led;          /* n1, when the run reached something unsupported */
     const char *heartbeat; /* the latest one's type if it is none of Raft's, or NULL */
@@ -53,13 +53,25 @@ typedef struct trial {
  * text. */
 bool trial_expect(trial *a, bool good, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Returns `good`.  If it is false, the script ends with these lines, which fail as long as the
+ * engine is wrong here:
+ *
+ *     trial_expect(a, trial_line(a, leads, "expect n1 leader"), "n1 is not elected") */
+bool trial_line(trial *a, bool good, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Two conditions, each with its trial_line(). */
+bool trial_has_role(trial *a, sim_id id, sim_role role);
+bool trial_has_timer(trial *a, sim_id id, sim_timer timer);
+/* If the condition does not hold yet, time runs for as long as a search would wait.  The format
+ * gives the same condition for the script. */
+bool trial_await(trial *a, sim_until_fn *holds, void *self, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
 /* The trial has shown that a declaration of the engine is not true.  Returns false. */
 bool trial_refute(trial *a, outside_contradiction declaration, const char *facts);
 /* The event that the trial is about has not happened, so it is neither right nor wrong. Returns
  * false. */
 bool trial_give_up(trial *a, const char *why);
 const sim_view *trial_view(const trial *a, sim_id id);
-bool trial_is_armed(const trial *a, sim_id id, sim_timer timer);
 /* The name of the type of the first message in flight, or NULL. */
 const char *trial_first_message(const trial *a);
 void trial_end_run(trial *a, bool has_failed);
@@ -106,6 +118,8 @@ bool trial_deliver_all(trial *a);
 /* These two return the request's ID, or 0. */
 uint64_t trial_submit(trial *a, sim_id to, const char *command);
 uint64_t trial_snapshot(trial *a, sim_id id);
+/* Names the request of the script's last line, as "r3" for the ID 3.  Returns the ID. */
+uint64_t trial_name(trial *a, uint64_t request);
 /* Adds the line of a command that the caller has given itself.  Returns `is_done`. */
 bool trial_record(trial *a, bool is_done, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
