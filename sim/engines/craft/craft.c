@@ -79,8 +79,9 @@ static void look(server *s)
     sim_outbox_end(&s->out, role_of(s), (sim_id)leader, less(r->commit_index));
 }
 
-/* A leader's timer is for its quorum check.  The library expects set_term() and set_vote() to
- * block, so its timeout counts from the end of those writes. */
+/* A leader's timer is for its quorum check, and for the end of its transfer.  The library
+ * expects set_term() and set_vote() to block, so its timeout counts from the end of those
+ * writes. */
 static void arm_election_timer(server *s)
 {
     const bool leads = s->raft.state == RAFT_LEADER;
@@ -103,7 +104,8 @@ static void end(server *s)
                          s->config.heartbeat);
     if (s->raft.state != RAFT_LEADER && s->out.view.role == SIM_LEADER)
         sim_outbox_stop_timer(&s->out, SIM_TIMER_HEARTBEAT);
-    if (s->raft.election_timer_start == s->clock)
+    const bool begins_transfer = s->raft.transfer && s->raft.transfer->start == s->clock;
+    if (s->raft.election_timer_start == s->clock || begins_transfer)
         arm_election_timer(s);
     if (craft_has_snapshot(s) && s->putting->index < s->raft.last_applied)
         craft_give_up_snapshot(s);
@@ -209,42 +211,28 @@ static void craft_start(void *self, sim_us now, const sim_durable *disk)
 /* ---- what reaches it ------------------------------------------------------------------------
  */
 
-/* A leader that was refused entries tries earlier ones a heartbeat later.  Where time stands
- * still, because a script moves the messages, that would be never. */
-static void wait_to_retry(server *s, sim_us before)
+/* A leader then sends as if a heartbeat interval had passed.  To move its clock instead would
+ * also shorten its quorum check and its transfer. */
+static void make_heartbeats_due(server *s)
 {
-    if (s->now == before) {
-        s->ahead += s->config.heartbeat;
-        s->clock += s->config.heartbeat;
-    }
+    if (s->raft.state != RAFT_LEADER)
+        return;
+    for (unsigned i = 0; i < s->raft.configuration.n; i++)
+        s->raft.leader_state.progress[i].last_send = s->clock - s->raft.heartbeat_timeout;
 }
 
 static void craft_receive(void *self, sim_us now, const sim_message *head)
 {
-    const sim_us before = ((server *)self)->now;
+    const bool stands_still = ((server *)self)->now == now;
     server *s = begin(self, now);
     struct raft_message m;
-    if (craft_message_in(s, head, &m))
-        wait_to_retry(s, before);
+    const bool is_refusal = craft_message_in(s, head, &m);
+    /* A leader that was refused entries tries earlier ones a heartbeat later.  Where time
+     * stands still, because a script moves the messages, that would be never. */
+    if (is_refusal && stands_still)
+        make_heartbeats_due(s);
     s->receive(&s->io, &m);
     end(s);
-}
-
-/* When the library's own timer would have run out. */
-static raft_time due(const server *s, sim_timer timer)
-{
-    const struct raft *r = &s->raft;
-    raft_time last = 0;
-    if (r->state != RAFT_LEADER)
-        return r->election_timer_start + r->follower_state.randomized_election_timeout;
-    if (timer == SIM_TIMER_ELECTION) {
-        const bool waits = r->transfer && r->transfer->start > r->election_timer_start;
-        return (waits ? r->transfer->start : r->election_timer_start) + r->election_timeout;
-    }
-    for (unsigned i = 0; i < r->configuration.n; i++)
-        if (r->leader_state.progress[i].last_send > last)
-            last = r->leader_state.progress[i].last_send;
-    return last + r->heartbeat_timeout;
 }
 
 static void craft_timer(void *self, sim_us now, sim_timer timer)
@@ -254,10 +242,8 @@ static void craft_timer(void *self, sim_us now, sim_timer timer)
         sim_outbox_ignored(&s->out, "it leads no more");
         return;
     }
-    if (s->clock < due(s, timer)) {
-        s->ahead += due(s, timer) - s->clock;
-        s->clock = due(s, timer);
-    }
+    if (timer == SIM_TIMER_HEARTBEAT)
+        make_heartbeats_due(s);
     s->tick(&s->io);
     if (timer == SIM_TIMER_ELECTION && s->raft.election_timer_start != s->clock)
         arm_election_timer(s); /* a non-voter may be promoted by a pending write */
@@ -535,10 +521,13 @@ static void craft_change(void *self, sim_us now, uint64_t ticket, sim_change wha
 static void craft_campaign(void *self, sim_us now, bool anyway)
 {
     (void)anyway;
-    if (((server *)self)->raft.state == RAFT_LEADER)
+    struct raft *r = &((server *)self)->raft;
+    if (r->state == RAFT_LEADER) {
         sim_outbox_ignored(&begin(self, now)->out, "it leads already");
-    else
-        craft_timer(self, now, SIM_TIMER_ELECTION);
+        return;
+    }
+    r->election_timer_start -= r->follower_state.randomized_election_timeout;
+    craft_timer(self, now, SIM_TIMER_ELECTION);
 }
 
 static const sim_actions *craft_outbox(void *self)

@@ -91,7 +91,7 @@ typedef struct server {
     block blocks;
     /* Its milliseconds are the simulator's microseconds, and each call has one of its own: so
      * it can be seen whether the election timer was wound up.  ahead: of the node's clock,
-     * because a script fired a timer. */
+     * by these microseconds, or because a script has set that clock back. */
     raft_time clock, ahead;
     sim_us now; /* of the cluster, at the last call */
     raft_term term;
