@@ -27,9 +27,11 @@ func (s *server) Status() string {
 		status.RaftState, status.GetTerm(), name(status.GetVote()), name(status.Lead),
 		status.GetCommit(), status.Applied, name(status.LeadTransferee))
 	c := status.Config
-	fmt.Fprintf(&text, "Voters=%v VotersOutgoing=%v Learners=%v AutoLeave=%v\n",
+	// The library's Status does not copy AutoLeave, so that comes from the last applied change.
+	fmt.Fprintf(&text, "Voters=%v VotersOutgoing=%v Learners=%v LearnersNext=%v AutoLeave=%v\n",
 		names(c.Voters[0].Slice()), names(c.Voters[1].Slice()),
-		names(slices.Sorted(maps.Keys(c.Learners))), c.AutoLeave)
+		names(slices.Sorted(maps.Keys(c.Learners))), names(slices.Sorted(maps.Keys(c.LearnersNext))),
+		s.config().state.GetAutoLeave())
 	for _, id := range slices.Sorted(maps.Keys(status.Progress)) {
 		if p := status.Progress[id]; id != s.id {
 			fmt.Fprintf(&text, "%s: %s\n", name(id), p.String())

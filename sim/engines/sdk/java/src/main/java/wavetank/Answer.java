@@ -161,6 +161,11 @@ public final class Answer {
         add("wake").put("stop", true);
     }
 
+    /** Asks for a call of {@link Server#snapshot}, because the last snapshot does not serve a peer. */
+    public void wantSnapshot() {
+        add("want_snapshot");
+    }
+
     /** Writes a snapshot that came from the leader; it replaces log and application. */
     public void install(Snapshot snapshot) {
         Map<String, Object> action = add("install");

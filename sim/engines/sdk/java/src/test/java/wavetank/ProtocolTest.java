@@ -203,10 +203,11 @@ public class ProtocolTest {
       answer.match(Map.of("n3", 0L, "n2", 2L));
       answer.wakeAt(5);
       answer.stopWake();
+      answer.wantSnapshot();
     };
     assertEquals("{'do':[{'do':'restored','index':1},"
         + "{'do':'applied','index':2,'data':'1 add 1','digest':'d','term':3},{'do':'wake','at':5},"
-        + "{'do':'wake','stop':true}],'match':{'n2':2,'n3':0}}", start(EMPTY));
+        + "{'do':'wake','stop':true},{'do':'want_snapshot'}],'match':{'n2':2,'n3':0}}", start(EMPTY));
   }
 
   @Test
