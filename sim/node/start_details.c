@@ -34,6 +34,22 @@ void sim_keep_extras(sim *t, sim_node *n, const sim_action *a)
             put(t, n, SIM_EXTRA_ENTRY, a->index + i, a->extras ? a->extras[i] : (sim_extra){0});
 }
 
+static void traveling_calls(const sim *t, sim_id node, void (*each)(void *, uint64_t),
+                            void *self)
+{
+    if (!t->timed || t->tcp || !t->engine->message_call)
+        return;
+    const sim_network *w = &t->network;
+    for (uint32_t slot = sim_network_oldest(w); slot; slot = w->slots[slot].younger) {
+        const sim_in_flight *flight = &w->slots[slot];
+        const sim_message *m = flight->message;
+        const sim_call call = t->engine->message_call(m);
+        const bool is_own = call.number && (call.is_reply ? m->to : m->from) == node;
+        if (is_own && !flight->held && flight->due >= t->now)
+            each(self, call.number);
+    }
+}
+
 void sim_give_start_details(const sim *t, const sim_node *n, void *engine, const sim_disk *d,
                             sim_extras *extras, sim_folder *folder)
 {
@@ -42,7 +58,9 @@ void sim_give_start_details(const sim *t, const sim_node *n, void *engine, const
         return;
     sim_start_details details = {.modes = sim_modes_on(build, t->options.modes),
                                  .has_tcp = t->tcp != NULL,
-                                 .events_n = &t->seq};
+                                 .events_n = &t->seq,
+                                 .traveling_calls = traveling_calls,
+                                 .cluster = t};
     if (extras)
         sim_extras_read(extras, d->base, d->log_n, &details);
     if (folder) {

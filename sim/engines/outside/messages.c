@@ -365,8 +365,7 @@ sim_message *outside_message(outside_node *n, const sim_json *a)
             entries_n = *(uint32_t *)(void *)(m.bytes + v->offset);
         }
     }
-    if (n->details.has_tcp)
-        m.m.call = read_call(n, a);
+    m.m.call = read_call(n, a);
     size_t raw_n;
     const char *raw = outside_text(n->child, a, "raw", &raw_n);
     if (!outside_child_is_well(n->child))

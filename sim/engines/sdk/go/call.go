@@ -12,6 +12,7 @@ type call struct {
 	now                  time.Duration
 	term, ticket, writes uint64
 	data, raw            []byte
+	traveling            []uint64
 	last                 EntryID
 	members, forced      Members
 	lease, more, stops   bool
@@ -85,6 +86,10 @@ func (c *call) readArgument(r *reader, key []byte) {
 	switch string(key) {
 	case "timer":
 		c.timer = r.word()
+	case "traveling":
+		for r.expect('['); r.more(']'); {
+			c.traveling = append(c.traveling, r.number())
+		}
 	case "last":
 		c.last = r.entryID()
 	case "writes":

@@ -48,7 +48,7 @@ type network struct {
 
 type outgoing struct {
 	wavetank.Message
-	call wavetank.CallPart // only over TCP
+	call wavetank.CallPart
 }
 
 type leadership struct {
@@ -105,12 +105,13 @@ func (c *Call) end(err error) {
 // Call sends a request to the node named to, and blocks until *reply has the reply of its handler.
 // Both are copied, with their exported fields. The errors are those of [Call.Wait].
 //
-// A call without a reply fails when one of the simulator's two timers expires. If the library has
-// not called that node again, the call fails after two round trips and at least one heartbeat
-// interval. Otherwise it stays open for 20 election timeouts, so a late reply can still arrive.
-// If the library holds its lock during a call, the call also fails when a client waits for
-// that lock. In the mode [OwnTimers], a call fails after a heartbeat interval, or after twice the
-// time of the slowest reply so far.
+// While time runs, a call stays open as long as its request or its reply is on its way. Otherwise
+// it fails when one of the simulator's two timers expires. If the library has not called that node
+// again, the call fails after two round trips and at least one heartbeat interval. Otherwise it
+// stays open for 20 election timeouts, so a late reply can still arrive. If the library holds its
+// lock during a call, the call also fails when a client waits for that lock. In the mode
+// [OwnTimers], a call fails after a heartbeat interval, or after twice the time of the slowest
+// reply so far.
 //
 // With `option network tcp`, there are no such timeouts. A call takes an idle connection or dials
 // another, and fails when that is reset, or after the option reconnect_after.
@@ -195,10 +196,7 @@ func (n *Node) post(to string, h header, body reflect.Value, s *summary) {
 	if m.To, m.Raw = to, raw; n.SlowDisk() {
 		m.After = wavetank.Nothing
 	}
-	var call wavetank.CallPart
-	if n.TCP {
-		call = wavetank.CallPart{Number: h.call, IsReply: h.isReply, IsPipelined: h.isPipelined}
-	}
+	call := wavetank.CallPart{Number: h.call, IsReply: h.isReply, IsPipelined: h.isPipelined}
 	n.outbox = append(n.outbox, outgoing{m, call})
 }
 
@@ -355,7 +353,7 @@ func (n *Node) failOverdueCalls(isStuck func(peer string) bool) {
 		if isStuck(c.to) {
 			timeout = max(min(2*n.roundTrip[c.to], n.ElectionMax), n.HeartbeatEvery)
 		}
-		isOverdue := n.Now()-c.sentAt >= timeout && (!n.TCP || c.to == n.Name)
+		isOverdue := n.Now()-c.sentAt >= timeout && (!n.TCP || c.to == n.Name) && !n.IsTraveling(c.call)
 		if isOverdue {
 			c.end(os.ErrDeadlineExceeded)
 		}

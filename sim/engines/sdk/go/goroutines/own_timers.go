@@ -73,7 +73,9 @@ func (w *Alarm) ring(c *Clock, accepts func(time.Duration) bool) {
 func (n *Node) limit(c *Call) {
 	timeout := min(max(2*n.slowestReply, n.HeartbeatEvery), callTimeoutsMax*n.ElectionMax)
 	c.timeout = &timer{clock: &n.Clock, action: func() {
-		if n.take(c.call) != nil {
+		if n.IsTraveling(c.call) {
+			c.timeout.Start(timeout, 0)
+		} else if n.take(c.call) != nil {
 			c.end(os.ErrDeadlineExceeded)
 		}
 	}}
