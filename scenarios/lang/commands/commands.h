@@ -33,6 +33,7 @@ void lang_members_finish(lang_parser *p); /* somebody votes */
 /* After a wrong `site` line, later lines may use its name.  The scenario will not run. */
 void lang_assume_site(lang_parser *p, const lang_token *name, sim_set nodes);
 void lang_distances_finish(lang_parser *p); /* the sides of `option A <-> B` get their nodes */
+void lang_options_finish(lang_parser *p);   /* the engine has what they ask for */
 void lang_presets_finish(lang_parser *p); /* whoever voted did so in a term */
 /* The same, when there was no mistake: a cluster that can be left without a leader. */
 void lang_warn_of_half_cut_links(lang_parser *p);

@@ -1,5 +1,6 @@
 /* options.c - reads options: of the cluster, of some nodes, and after `restart NODES with`. */
 #include "scenarios/lang/commands/commands.h"
+#include "sim/builds.h"
 #include "sim/library_fields.h"
 
 #include <assert.h>
@@ -151,6 +152,7 @@ static bool parse_node_option(lang_parser *p)
 
 bool lang_parse_option(lang_parser *p, lang_args *out)
 {
+    (void)out;
     if (lang_has_arrow(p))
         return lang_parse_distance(p);
     if (lang_option_names_nodes(p))
@@ -162,9 +164,19 @@ bool lang_parse_option(lang_parser *p, lang_args *out)
         return is_set_twice(p, &s, p->options_at[s.row]->number);
     p->options_at[s.row] = p->line;
     p->s->option_at[s.row] = lang_trace_line(p);
-    const bool valid = apply_setting(p, &s, &p->s->config.options);
-    out->needs = sim_option_needs(&p->s->config.options, s.row);
-    return valid;
+    return apply_setting(p, &s, &p->s->config.options);
+}
+
+/* Only now, because a later option may give what an earlier one asks for. */
+void lang_options_finish(lang_parser *p)
+{
+    const sim_engine *e = p->s->config.engine;
+    for (size_t row = 0; sim_option_table[row].name; row++) {
+        const sim_need need = sim_option_needs(&p->s->config.options, row);
+        if (p->options_at[row] && sim_engine_cannot(e, need))
+            lang_mistake_line(p, p->options_at[row], NULL, NULL, "the engine '%s' cannot %s%s",
+                              e->name, sim_engine_cannot(e, need), sim_builds_lacking(e, need));
+    }
 }
 
 bool scenario_uses_builds(const scenario *s)
