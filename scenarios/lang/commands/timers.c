@@ -19,7 +19,9 @@ const scenario_command_info lang_timer_commands[] = {
      .text = "This is the usual way to start an election at a chosen node. It fails for a node "
              "without an election timer: a crashed node, or a leader; and for one that "
              "ignores it, as a spare does. With `check_quorum`, a "
-             "leader has this timer, and uses it to check that it has heard from a majority.",
+             "leader has this timer, and uses it to check that it has heard from a majority. "
+             "Once time runs, the skipped time does not count for the election timer of a "
+             "follower that its leader can reach, or of a leader that hears a majority.",
      .example = "cluster 3\n"
                 "timeout n2\n"
                 "expect n2 candidate term 1 vote n2\n"
@@ -45,9 +47,8 @@ const scenario_command_info lang_timer_commands[] = {
                 "heartbeat n1\n"
                 "settle\n"
                 "expect n2 commit 1\n",
-     .guesses = LANG_GUESSES(
-         {"tick-heartbeat beat ping broadcast send-heartbeat heartbeats",
-          "heartbeat {leader}", NULL}),
+     .guesses = LANG_GUESSES({"tick-heartbeat beat ping broadcast send-heartbeat heartbeats",
+                              "heartbeat {leader}", NULL}),
      .ops = &(const lang_ops){.role = SCENARIO_ROLE_DELIVERY,
                               .fires_timer = true,
                               .parse = lang_parse_one,
@@ -66,15 +67,15 @@ const scenario_command_info lang_timer_commands[] = {
                 "preset elected n1\n"
                 "campaign n3 anyway\n"
                 "expect n3 candidate term 2\n",
-     .guesses = LANG_GUESSES(
-         {"stand become-candidate candidate nominate", "campaign {n1}", NULL}),
-     .ops = &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
-                              .markers =
-                                  LANG_MARKERS({"anyway", SCENARIO_ENDANGERS_LEASES, true}),
-                              .parse = parse_campaign,
-                              .watch = lang_watch_election,
-                              .each = sim_campaign,
-                              .needs = SIM_NEEDS_CAMPAIGN,
-                              .depends_on_engine = true}},
+     .guesses =
+         LANG_GUESSES({"stand become-candidate candidate nominate", "campaign {n1}", NULL}),
+     .ops =
+         &(const lang_ops){.role = SCENARIO_ROLE_ELECTION,
+                           .markers = LANG_MARKERS({"anyway", SCENARIO_ENDANGERS_LEASES, true}),
+                           .parse = parse_campaign,
+                           .watch = lang_watch_election,
+                           .each = sim_campaign,
+                           .needs = SIM_NEEDS_CAMPAIGN,
+                           .depends_on_engine = true}},
     {0},
 };
