@@ -3,6 +3,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/hints.h"
 #include "sim/membership.h"
+#include "sim/message_values.h"
 #include "sim/options.h"
 
 #include <assert.h>
@@ -13,72 +14,12 @@
 
 /* ---- reading values ------------------------------------------------------------------ */
 
-/* An engine has types of its own for what stands there, so it is read number by number. */
-static inline const void *at(const sim_message *m, size_t offset)
-{
-    return (const char *)m + offset;
-}
-static inline uint64_t number_at(const sim_message *m, size_t offset)
-{
-    return *(const uint64_t *)at(m, offset);
-}
-static inline bool yes_at(const sim_message *m, size_t offset)
-{
-    return *(const bool *)at(m, offset);
-}
-static inline uint32_t count_at(const sim_message *m, size_t offset)
-{
-    return *(const uint32_t *)at(m, offset);
-}
-static inline sim_entry_id point_at(const sim_message *m, size_t offset)
-{
-    const uint64_t *p = at(m, offset);
-    return (sim_entry_id){p[0], p[1]};
-}
-
-static void read_value(const sim_message_type *type, const sim_message *m,
-                       const sim_message_value *v, sim_field *f)
-{
-    switch (v->kind) {
-    case SIM_VALUE_NUMBER:
-        f->kind = SIM_FIELD_NUMBER;
-        f->number = number_at(m, v->offset);
-        break;
-    case SIM_VALUE_YESNO:
-        f->kind = SIM_FIELD_YESNO;
-        f->number = yes_at(m, v->offset);
-        break;
-    case SIM_VALUE_POINT:
-        f->kind = SIM_FIELD_POINT;
-        f->point = point_at(m, v->offset);
-        break;
-    case SIM_VALUE_BYTES:
-        f->kind = SIM_FIELD_NUMBER;
-        f->number = count_at(m, v->offset);
-        break;
-    case SIM_VALUE_MEMBERS:
-        f->kind = SIM_FIELD_TEXT;
-        f->text = *(const char *const *)at(m, v->beside);
-        f->len = strlen(f->text);
-        break;
-    case SIM_VALUE_ENTRIES:
-        f->kind = SIM_FIELD_ENTRIES;
-        f->number = number_at(m, v->beside) + 1;
-        f->entries = at(m, type->bytes);
-        f->n = count_at(m, v->offset);
-        break;
-    case SIM_VALUE_RAW: /* nobody asks for it */
-        break;
-    }
-}
-
 void sim_message_describe(const sim_engine *e, const sim_message *m, sim_field_fn *fn, void *to)
 {
     const sim_message_type *type = &e->types[m->type];
     for (const sim_message_value *v = type->values; v->name && v->kind != SIM_VALUE_RAW; v++) {
         sim_field f = {.name = v->name};
-        read_value(type, m, v, &f);
-        if (!v->optional || f.number || f.point.index)
+        if (sim_message_read(type, m, v, &f))
             fn(to, &f);
     }
 }
@@ -104,9 +45,9 @@ static inline uint64_t hash_entries(uint64_t h, const sim_entry *entries, uint32
 
 static uint64_t hash_members(uint64_t h, const sim_message *m, size_t offset)
 {
-    const uint64_t *sets = at(m, offset);
+    const uint64_t *sets = sim_message_at(m, offset);
     h = sim_hash_mix(h, sets[0]);
-    h = sim_hash_mix(h, sets[1] + yes_at(m, offset + offsetof(sim_membership, manual_leave)));
+    h = sim_hash_mix(h, sets[1] + sim_message_yes_at(m, offset + offsetof(sim_membership, manual_leave)));
     return sim_hash_mix(h, sets[2]);
 }
 
@@ -116,10 +57,10 @@ SIM_NOINLINE static uint64_t hash_rare(uint64_t h, const sim_message_type *type,
     if (v->kind == SIM_VALUE_MEMBERS)
         return hash_members(h, m, v->offset);
     if (v->kind == SIM_VALUE_RAW) {
-        const uint32_t n = count_at(m, v->offset);
-        return sim_hash_mix(h, sim_hash_bytes(1, at(m, m->bytes - n), n));
+        const uint32_t n = sim_message_count_at(m, v->offset);
+        return sim_hash_mix(h, sim_hash_bytes(1, sim_message_at(m, m->bytes - n), n));
     }
-    return sim_hash_mix(h, sim_hash_bytes(1, at(m, type->bytes), count_at(m, v->offset)));
+    return sim_hash_mix(h, sim_hash_bytes(1, sim_message_at(m, type->bytes), sim_message_count_at(m, v->offset)));
 }
 
 /* Called for every message that is sent or moves. */
@@ -130,14 +71,14 @@ uint64_t sim_message_hash(const sim_engine *e, const sim_message *m)
     for (const sim_message_value *v = type->values; v->name; v++) {
         uint64_t value;
         if (v->kind == SIM_VALUE_NUMBER) {
-            value = number_at(m, v->offset);
+            value = sim_message_number_at(m, v->offset);
         } else if (v->kind == SIM_VALUE_POINT) {
-            const sim_entry_id p = point_at(m, v->offset);
+            const sim_entry_id p = sim_message_point_at(m, v->offset);
             value = p.index + p.term * TERM_SPREAD;
         } else if (v->kind == SIM_VALUE_YESNO) {
-            value = yes_at(m, v->offset);
+            value = sim_message_yes_at(m, v->offset);
         } else if (v->kind == SIM_VALUE_ENTRIES) {
-            h = hash_entries(h, at(m, type->bytes), count_at(m, v->offset));
+            h = hash_entries(h, sim_message_at(m, type->bytes), sim_message_count_at(m, v->offset));
             continue;
         } else {
             h = hash_rare(h, type, m, v);
@@ -355,7 +296,7 @@ static bool place_entries(forger *f, bool placed)
     if (!placed && f->first > 1)
         put(f, v->beside, &(sim_entry_id){f->first - 1, f->entries[0].term},
             sizeof(sim_entry_id));
-    const sim_entry_id prev = point_at(&f->m.head, v->beside);
+    const sim_entry_id prev = sim_message_point_at(&f->m.head, v->beside);
     return f->first == prev.index + 1 ||
            mistake(f, "the entries begin at %" PRIu64 ", but prev is %" PRIu64 "@%" PRIu64,
                    f->first, prev.index, prev.term);

@@ -35,9 +35,8 @@ typedef struct step_findings {
 } step_findings;
 
 struct step_watch {
-    const sim_engine *engine;
     step_watch_options options;
-    trace *events;
+    bare_trace bare;
     uint64_t full_at;   /* the number of events at which the window is full */
     uint64_t forgotten; /* events that a rewind has left in the trace's memory */
     trace_stretch stretch;
@@ -89,24 +88,24 @@ static void judge_stretch(step_watch *watch, trace_stretch *stretch, step_findin
 {
     const bool was_deferring = stretch->habits.defers_inputs;
     trace_breaches found;
-    trace_breaches_find_unsafe(watch->events, stretch, &found);
+    trace_breaches_find_unsafe(watch->bare.t, stretch, &found);
     if (stretch->habits.defers_inputs && !was_deferring)
         *out = (step_findings){.at = out->at, .capacity = out->capacity};
-    add_findings(watch->events, &found, out);
+    add_findings(watch->bare.t, &found, out);
     trace_breaches_free(&found);
-    trace_forget(watch->events);
+    trace_forget(watch->bare.t);
 }
 
 static void move_window(step_watch *watch)
 {
     const uint64_t window = watch->options.window;
     watch->options.finds_remarks = false;
-    watch->stretch.last = watch->events->events_n - (window / 4);
+    watch->stretch.last = watch->bare.t->events_n - (window / 4);
     judge_stretch(watch, &watch->stretch, &watch->earlier);
-    watch->events = bare_trace_thin(watch->events, window / 2);
-    watch->stretch.judged = watch->events->events_n - (window / 4);
+    bare_trace_thin(&watch->bare, window / 2);
+    watch->stretch.judged = watch->bare.t->events_n - (window / 4);
     watch->stretch.last = 0;
-    watch->full_at = 2 * watch->events->events_n; /* so the work stays linear in the events */
+    watch->full_at = 2 * watch->bare.t->events_n; /* so the work stays linear in the events */
 }
 
 static void take_event(void *self, const sim_event *e)
@@ -114,11 +113,11 @@ static void take_event(void *self, const sim_event *e)
     step_watch *watch = self;
     if (watch->has_ended)
         return;
-    if (watch->events->events_n >= watch->full_at)
+    if (watch->bare.t->events_n >= watch->full_at)
         move_window(watch);
-    bare_trace_add(watch->events, watch->engine, e);
+    bare_trace_add(&watch->bare, e);
     if (e->seq == 1 && watch->boot_reports.len)
-        bare_trace_add_reports(watch->events, 1, watch->boot_reports.at,
+        bare_trace_add_reports(&watch->bare, 1, watch->boot_reports.at,
                                watch->boot_reports.len);
 }
 
@@ -131,8 +130,8 @@ static void take_text(void *self, uint64_t seq, sim_library_text what, const cha
         watch->others.text(watch->others.self, seq, what, text, len);
     if (what != SIM_LIBRARY_REPORTS || watch->has_ended)
         return;
-    if (watch->events->events_n)
-        bare_trace_add_reports(watch->events, seq, text, len);
+    if (watch->bare.t->events_n)
+        bare_trace_add_reports(&watch->bare, seq, text, len);
     else
         sim_text_add(&watch->boot_reports, text, len);
 }
@@ -175,7 +174,7 @@ static bool keeps_all_rules(step_watch *watch)
     if (!watch->options.finds_remarks)
         return false;
     trace_breaches found;
-    trace_breaches_find_in_passed(watch->events, &found);
+    trace_breaches_find_in_passed(watch->bare.t, &found);
     watch->remarks = found.n ? REMARKS_SOME : REMARKS_NONE;
     const bool keeps_all = !found.n && !found.broken_waivers && !found.has_excused_step;
     trace_breaches_free(&found);
@@ -218,13 +217,13 @@ step_remarks step_watch_find_remarks(step_watch *watch)
 void step_watch_rewind(step_watch *watch, uint64_t seq)
 {
     assert(watch->full_at == UINT64_MAX);
-    if (seq > watch->events->events_n) /* the last check was made before that, too */
+    if (seq > watch->bare.t->events_n) /* the last check was made before that, too */
         return;
     watch->has_ended = false;
-    watch->forgotten += watch->events->events_n - seq;
-    watch->events->events_n = seq;
+    watch->forgotten += watch->bare.t->events_n - seq;
+    watch->bare.t->events_n = seq;
     if (watch->forgotten > WINDOW_EVENTS + seq) {
-        watch->events = bare_trace_thin(watch->events, seq);
+        bare_trace_thin(&watch->bare, seq);
         watch->forgotten = 0;
     }
 }
@@ -233,12 +232,11 @@ step_watch *step_watch_new(const sim_engine *engine, const trace_header *header,
                            step_watch_options options, scenario_overrides *over)
 {
     step_watch *watch = sim_alloc(sizeof *watch);
-    watch->engine = engine;
     watch->options = options;
     if (!options.window)
         watch->options.window = WINDOW_EVENTS;
     watch->full_at = watch->options.window;
-    watch->events = bare_trace_new(header);
+    watch->bare = bare_trace_new(engine, header);
 
     assert(over->observers_n < SIM_OBSERVERS_MAX);
     for (uint32_t i = 0; i < over->observers_n; i++)
@@ -279,7 +277,7 @@ void step_watch_free(step_watch *watch)
 {
     if (!watch)
         return;
-    trace_free(watch->events);
+    trace_free(watch->bare.t);
     free(watch->earlier.at);
     sim_text_free(&watch->boot_reports);
     free(watch);

@@ -451,6 +451,11 @@ static void on_reaction(review *r, server *s)
         allow_commit(s);
 }
 
-const subject review_appends = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND),
-                                .event = on_event,
-                                .reaction = on_reaction};
+static uint64_t kinds_read(const review *r)
+{
+    (void)r;
+    return GOT_APPENDS | SENT_APPEND_REPLIES;
+}
+
+const subject review_appends = {
+    .kinds = kinds_read, .event = on_event, .reaction = on_reaction};

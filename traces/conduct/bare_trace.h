@@ -1,10 +1,10 @@
 /* bare_trace.h - a trace with only what the rules of this folder read, which is cheap enough to
  * be kept of every run of a search.
  *
- *     trace *t = bare_trace_new(&header);
- *     bare_trace_add(t, engine, event);        for each event of the run
- *     trace_breaches_find_in_passed(t, &found);
- *     trace_free(t);
+ *     bare_trace b = bare_trace_new(engine, &header);
+ *     bare_trace_add(&b, event);        for each event of the run
+ *     trace_breaches_find_in_passed(b.t, &found);
+ *     trace_free(b.t);
  *
  * Most events are "routine": messages, timers, writes, commits and requests.  A bare trace
  * keeps their numbers and none of their texts, so nothing else can be made from it.
@@ -15,14 +15,22 @@
 #define TRACES_CONDUCT_BARE_TRACE_H
 #include "traces/trace.h"
 
-trace *bare_trace_new(const trace_header *header);
+typedef struct bare_trace { /* all its memory goes with `t` */
+    trace *t;
+    const sim_engine *engine;
+    const struct message_form **forms; /* by type of message; NULL until one is sent */
+    char *room;                        /* cleared memory for the next values */
+    size_t room_bytes;
+} bare_trace;
+
 /* The engine must outlive the trace. */
-void bare_trace_add(trace *t, const sim_engine *engine, const sim_event *e);
+bare_trace bare_trace_new(const sim_engine *engine, const trace_header *header);
+void bare_trace_add(bare_trace *b, const sim_event *e);
 /* Adds what a library has reported with the event of this number in the run. */
-void bare_trace_add_reports(trace *t, uint64_t run_seq, const char *text, size_t len);
+void bare_trace_add_reports(bare_trace *b, uint64_t run_seq, const char *text, size_t len);
 /* Appends a copy of an event of another bare trace, which has already given `t` its send if it
  * is about a message. */
-void bare_trace_copy(trace *t, const trace *from, const trace_event *e);
+void bare_trace_copy(bare_trace *b, const trace *from, const trace_event *e);
 bool bare_trace_is_routine(sim_event_kind kind, const sim_event_data *as);
 
 static inline uint64_t bare_trace_run_seq(const trace_event *e)
@@ -35,6 +43,6 @@ static inline uint64_t bare_trace_run_seq(const trace_event *e)
 /* Replaces the trace by one that has its last `whole_n` events, and of the earlier ones those
  * that the rules can still need.  With all of them, it only frees what a trace has left behind
  * when its events_n was lowered. */
-trace *bare_trace_thin(trace *t, uint64_t whole_n);
+void bare_trace_thin(bare_trace *b, uint64_t whole_n);
 
 #endif

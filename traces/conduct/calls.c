@@ -14,8 +14,6 @@ static bool is_pipelined(const trace_envelope *m)
 
 bool calls_await(const review *r, const server *s, const trace_event *request)
 {
-    if (!request)
-        return false;
     const trace_envelope *m = trace_envelope_of(request);
     const calls *link = &s->calls[m->head.to];
     return m->head.term == review_node(r, s->id)->term && request->seq >= link->given_up_at &&

@@ -386,8 +386,12 @@ static void on_reaction(review *r, server *s)
         judge_leader_heard(r, s, after);
 }
 
-const subject review_campaigns = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
-                                           SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(VOTE) |
-                                           SIM_KIND_BIT(RESTART),
-                                  .event = on_event,
-                                  .reaction = on_reaction};
+static uint64_t kinds_read(const review *r)
+{
+    (void)r;
+    return SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) | SENT_APPENDS | SIM_KIND_BIT(ROLE) |
+           SIM_KIND_BIT(VOTE) | SIM_KIND_BIT(RESTART);
+}
+
+const subject review_campaigns = {
+    .kinds = kinds_read, .event = on_event, .reaction = on_reaction};

@@ -139,4 +139,11 @@ static void on_event(review *r, server *s, const trace_event *e)
         breach_set_entries(b, s->id, index, index);
 }
 
-const subject review_last_step = {.kinds = ALL_KINDS, .event = on_event};
+static uint64_t kinds_read(const review *r)
+{
+    if (r->only_safety)
+        return 0;
+    return r->violation ? ALL_KINDS : SIM_KIND_BIT(RESTART);
+}
+
+const subject review_last_step = {.kinds = kinds_read, .event = on_event};

@@ -255,8 +255,12 @@ static void on_event(review *r, server *s, const trace_event *e)
         judge_late_append(r, s, e);
 }
 
-const subject review_logs = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
-                                      SIM_KIND_BIT(APPEND) | SIM_KIND_BIT(TRUNCATE) |
-                                      SIM_KIND_BIT(COMMIT) | SIM_KIND_BIT(SNAPSHOT) |
-                                      SIM_KIND_BIT(PREEMPT),
-                             .event = on_event};
+static uint64_t kinds_read(const review *r)
+{
+    const uint64_t for_memory = ALL_SENDS | SIM_KIND_BIT(COMMIT);
+    return GOT_APPENDS | SIM_KIND_BIT(APPEND) | SIM_KIND_BIT(TRUNCATE) |
+           SIM_KIND_BIT(SNAPSHOT) | SIM_KIND_BIT(PREEMPT) |
+           (r->t->header.mirrors_memory ? for_memory : 0);
+}
+
+const subject review_logs = {.kinds = kinds_read, .event = on_event};

@@ -239,8 +239,6 @@ static void on_event(review *r, server *s, const trace_event *e)
         return;
     if (e->kind == SIM_EVENT_DELIVER && answers_replication(trace_envelope_of(e)))
         note_reply(r, s, e);
-    if (r->only_safety) /* the rest is about duties */
-        return;
     if (e->kind == SIM_EVENT_SEND && !trace_envelope_of(e)->reply)
         note_request(r, s, e);
     if (e->kind == SIM_EVENT_APPEND)
@@ -517,10 +515,14 @@ static void on_time(review *r, server *s)
                       review_duration(r, review_patience(r, s)));
 }
 
-const subject review_replication = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
-                                             SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(APPEND) |
-                                             SIM_KIND_BIT(REQUEST) | SIM_KIND_BIT(RESPONSE) |
-                                             SIM_KIND_BIT(TIMER),
-                                    .event = on_event,
-                                    .reaction = on_reaction,
-                                    .time = on_time};
+static uint64_t kinds_read(const review *r)
+{
+    const uint64_t for_duties = SIM_KIND_BIT(SEND) | SENT_APPENDS | SIM_KIND_BIT(APPEND) |
+                                SIM_KIND_BIT(REQUEST) | SIM_KIND_BIT(RESPONSE) |
+                                SIM_KIND_BIT(TIMER);
+    return SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(DELIVER) | GOT_APPEND_REPLIES |
+           (r->only_safety ? 0 : for_duties);
+}
+
+const subject review_replication = {
+    .kinds = kinds_read, .event = on_event, .reaction = on_reaction, .time = on_time};

@@ -144,8 +144,6 @@ static void on_restart(review *r, server *s, const trace_event *e)
 
 static void on_event(review *r, server *s, const trace_event *e)
 {
-    if (!r->t->header.mirrors_memory)
-        return;
     event_list *list = &s->confirmations;
     s->has_damaged_files |= trace_disk_op(e) == SIM_DISK_OP_DAMAGED ||
                             (trace_disk_op(e) == SIM_DISK_OP_TORN && !e->as->disk.write);
@@ -164,7 +162,12 @@ static void on_event(review *r, server *s, const trace_event *e)
         event_list_add(list, e);
 }
 
-const subject review_restarts = {.kinds = SIM_KIND_BIT(SEND) | SIM_KIND_BIT(TRUNCATE) |
-                                          SIM_KIND_BIT(COMMIT) | SIM_KIND_BIT(DISK) |
-                                          SIM_KIND_BIT(SNAPSHOT) | SIM_KIND_BIT(RESTART),
-                                 .event = on_event};
+static uint64_t kinds_read(const review *r)
+{
+    if (!r->t->header.mirrors_memory)
+        return 0;
+    return ALL_SENDS | SIM_KIND_BIT(TRUNCATE) | SIM_KIND_BIT(COMMIT) | SIM_KIND_BIT(DISK) |
+           SIM_KIND_BIT(SNAPSHOT) | SIM_KIND_BIT(RESTART);
+}
+
+const subject review_restarts = {.kinds = kinds_read, .event = on_event};

@@ -236,29 +236,3 @@ const char *review_duration(review *r, sim_us us)
         us -= us % 1000; /* whole milliseconds */
     return sim_arena_string(&r->out->arena, trace_duration(us).text);
 }
-
-const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to)
-{
-    for (size_t i = 0; i < re->effects.n; i++) {
-        const trace_event *e = re->effects.at[i];
-        const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
-        if (m && m->rpc == rpc && m->reply == reply && (!to || m->head.to == to))
-            return e;
-    }
-    return NULL;
-}
-
-const trace_event *reaction_effect(const reaction *re, sim_event_kind kind)
-{
-    for (size_t i = 0; i < re->effects.n; i++)
-        if (re->effects.at[i]->kind == kind)
-            return re->effects.at[i];
-    return NULL;
-}
-
-const trace_event *reaction_reply(const reaction *re)
-{
-    const trace_envelope *m = re->message;
-    return m && m->rpc && !m->reply ? reaction_sent(re, m->rpc, /*reply=*/true, m->head.from)
-                                    : NULL;
-}

@@ -58,6 +58,7 @@ typedef struct reaction {
     const trace_event *request; /* see review_request() */
     trace_node before;
     event_list effects;
+    uint64_t effect_kinds; /* SIM_KIND_BIT() of each */
     bool is_prompt;        /* the engine takes the input in this call */
     bool is_alone;         /* the effects belong to this input only */
     bool is_complete;      /* at its end: it is alone, and nothing more can follow from it */
@@ -204,6 +205,23 @@ typedef struct message_facts {
     bool is_due_refusal;  /* a reply to a request whose `prev` did not match */
 } message_facts;
 
+/* Most events send or deliver an AppendEntries or its reply, and few rules read all four of
+ * these.  So for a `subject` they are kinds of their own, which SEND and DELIVER leave out. */
+enum {
+    KIND_SENT_APPEND = SIM_EVENT_COUNT,
+    KIND_SENT_APPEND_REPLY,
+    KIND_GOT_APPEND,
+    KIND_GOT_APPEND_REPLY,
+    KINDS
+};
+#define SENT_APPENDS        (UINT64_C(1) << KIND_SENT_APPEND)
+#define SENT_APPEND_REPLIES (UINT64_C(1) << KIND_SENT_APPEND_REPLY)
+#define GOT_APPENDS         (UINT64_C(1) << KIND_GOT_APPEND)
+#define GOT_APPEND_REPLIES  (UINT64_C(1) << KIND_GOT_APPEND_REPLY)
+#define ALL_SENDS           (SIM_KIND_BIT(SEND) | SENT_APPENDS | SENT_APPEND_REPLIES)
+#define ALL_DELIVERIES      (SIM_KIND_BIT(DELIVER) | GOT_APPENDS | GOT_APPEND_REPLIES)
+#define ALL_KINDS           ((UINT64_C(1) << KINDS) - 1)
+
 typedef struct review {
     const trace *t;
     trace_model *model;      /* just before the event that is being judged */
@@ -215,8 +233,9 @@ typedef struct review {
     const trace_event *write;   /* the latest request of a `propose` or a `request` */
     server *servers;            /* by id */
     message_facts *messages;
-    uint32_t readers[SIM_EVENT_COUNT]; /* a bit for each subject that reads this kind */
-    uint64_t highest_term;             /* that any server has been in */
+    uint32_t readers[KINDS];      /* a bit for each subject that reads this kind */
+    uint32_t judges_of_reactions; /* the same for those that have that function */
+    uint64_t highest_term;        /* that any server has been in */
     /* One PreVote proves that for all, also for one that has waited for its sender's disk. */
     bool pre_votes_name_next_term;
     uint64_t committed; /* the highest index that any server has committed */
@@ -283,11 +302,36 @@ const char *review_members(review *r, const sim_membership *members);
 const char *review_duration(review *r, sim_us us);
 
 /* The first message that the reaction sends to that server (0: any), or NULL. */
-const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply, sim_id to);
+static inline const trace_event *reaction_sent(const reaction *re, trace_rpc rpc, bool reply,
+                                               sim_id to)
+{
+    if (!(re->effect_kinds & SIM_KIND_BIT(SEND)))
+        return NULL;
+    for (size_t i = 0; i < re->effects.n; i++) {
+        const trace_event *e = re->effects.at[i];
+        const trace_envelope *m = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
+        if (m && m->rpc == rpc && m->reply == reply && (!to || m->head.to == to))
+            return e;
+    }
+    return NULL;
+}
 /* Its first effect of that kind, or NULL. */
-const trace_event *reaction_effect(const reaction *re, sim_event_kind kind);
+static inline const trace_event *reaction_effect(const reaction *re, sim_event_kind kind)
+{
+    if (!(re->effect_kinds >> kind & 1))
+        return NULL;
+    size_t i = 0;
+    while (re->effects.at[i]->kind != kind)
+        i++;
+    return re->effects.at[i];
+}
 /* The reply to its input, or NULL. */
-const trace_event *reaction_reply(const reaction *re);
+static inline const trace_event *reaction_reply(const reaction *re)
+{
+    const trace_envelope *m = re->message;
+    return m && m->rpc && !m->reply ? reaction_sent(re, m->rpc, /*reply=*/true, m->head.from)
+                                    : NULL;
+}
 static inline bool reaction_takes(const reaction *re, trace_rpc rpc, bool reply)
 {
     return re->message && re->message->rpc == rpc && re->message->reply == reply;
@@ -361,7 +405,7 @@ static inline bool is_behind(sim_entry_id a, sim_entry_id b)
 
 /* ---- calls.c ---- */
 
-/* Whether the server must still be waiting for the reply to this send, which may be NULL. */
+/* Whether the server must still be waiting for the reply to this send. */
 bool calls_await(const review *r, const server *s, const trace_event *request);
 /* Takes each event, after the rules have. */
 void calls_follow(review *r, const trace_event *e);
@@ -373,7 +417,9 @@ bool commits_need_own_copy(const review *r, const server *s, uint64_t index);
 
 /* ---- excuses.c ---- */
 
-/* Takes each event, before the rules do. */
+/* Takes each event of these kinds, before the rules do. */
+#define EXCUSES_KINDS                                                                          \
+    (SIM_KIND_BIT(SEND) | SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(RESTART) | SIM_KIND_BIT(DISK))
 void excuses_follow(review *r, const trace_event *e);
 /* Whether a fault outside Raft's model can have made the server break this rule in that step.
  */
@@ -407,11 +453,10 @@ void snapshots_explain_wrong_members(review *r);
 
 /* ---- the rules ---- */
 
-#define ALL_KINDS ((UINT64_C(1) << SIM_EVENT_COUNT) - 1)
-
 /* Each file judges one subject.  `reaction` and `time` may be NULL. */
 typedef struct subject {
-    uint64_t kinds; /* of the events that it reads */
+    /* Of the events that it must read in this review.  With none, it is left out. */
+    uint64_t (*kinds)(const review *r);
     /* Each such event of the server, after the reaction to it has begun if it is an input. */
     void (*event)(review *r, server *s, const trace_event *e);
     /* The end of a reaction whose effects are its own.  The model shows the server after it. */

@@ -228,7 +228,10 @@ static void on_reaction(review *r, server *s)
             judge_sent_term(r, s, after, re->effects.at[i]);
 }
 
-const subject review_terms = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
-                                       SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(TERM),
-                              .event = on_event,
-                              .reaction = on_reaction};
+static uint64_t kinds_read(const review *r)
+{
+    (void)r;
+    return ALL_DELIVERIES | ALL_SENDS | SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(TERM);
+}
+
+const subject review_terms = {.kinds = kinds_read, .event = on_event, .reaction = on_reaction};

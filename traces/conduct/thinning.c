@@ -123,21 +123,21 @@ static void choose_events(sieve *s, uint64_t whole_n)
     }
 }
 
-trace *bare_trace_thin(trace *t, uint64_t whole_n)
+void bare_trace_thin(bare_trace *b, uint64_t whole_n)
 {
+    trace *t = b->t;
     const size_t n = (size_t)t->events_n;
     sieve s = {.t = t, .is_kept = sim_alloc(n + 1), .is_durable = sim_alloc(n + 1)};
     choose_events(&s, whole_n);
-    trace *thinned = bare_trace_new(&t->header);
+    *b = bare_trace_new(b->engine, &t->header);
     for (size_t i = 0; i < n; i++) {
         const trace_event *e = &t->events[i];
         /* A message that lost only its end would stay in flight forever. */
         if (s.is_kept[sim_event_is_message(e->kind) ? trace_envelope_of(e)->send : i])
-            bare_trace_copy(thinned, t, e);
+            bare_trace_copy(b, t, e);
     }
     sim_key_table_free(&s.highest);
     free(s.is_kept);
     free(s.is_durable);
     trace_free(t);
-    return thinned;
 }

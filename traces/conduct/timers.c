@@ -171,5 +171,10 @@ static void on_time(review *r, server *s)
             waited);
 }
 
+static uint64_t kinds_read(const review *r)
+{
+    return r->only_safety ? 0 : ALL_KINDS;
+}
+
 const subject review_timers = {
-    .kinds = ALL_KINDS, .event = on_event, .reaction = on_reaction, .time = on_time};
+    .kinds = kinds_read, .event = on_event, .reaction = on_reaction, .time = on_time};

@@ -372,7 +372,10 @@ static void on_reaction(review *r, server *s)
         judge_refusal(r, s, reply);
 }
 
-const subject review_votes = {.kinds = SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) |
-                                       SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(VOTE),
-                              .event = on_event,
-                              .reaction = on_reaction};
+static uint64_t kinds_read(const review *r)
+{
+    (void)r;
+    return SIM_KIND_BIT(DELIVER) | SIM_KIND_BIT(SEND) | SIM_KIND_BIT(ROLE) | SIM_KIND_BIT(VOTE);
+}
+
+const subject review_votes = {.kinds = kinds_read, .event = on_event, .reaction = on_reaction};
