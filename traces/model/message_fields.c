@@ -2,6 +2,7 @@
  * and `match` (see message_fields.h).  A trace has them by name, among the message's "own"
  * fields, which are those that its engine declares. */
 #include "traces/model/message_fields.h"
+#include "traces/model/message_claims.h"
 #include "traces/model/rules.h"
 
 #include <assert.h>
@@ -110,6 +111,8 @@ static sim_claim claim_of_request(const trace_envelope *request)
 {
     if (request->rpc == TRACE_RPC_VOTE)
         return (sim_claim){.kind = SIM_CLAIM_VOTE, .who = request->head.from};
+    if (!request->own_n)
+        return (sim_claim){0};
     const trace_value *prev = trace_own(request, "prev", TRACE_TEXT);
     const trace_value *entries = trace_own(request, "entries", TRACE_TEXTS);
     uint64_t before;
@@ -128,6 +131,13 @@ static sim_claim claim_of_reply(const trace_envelope *reply)
     return (sim_claim){.kind = SIM_CLAIM_HOLDS, .last = accepted_index(reply)};
 }
 
+sim_claim trace_claim_of(const trace_envelope *m)
+{
+    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* nobody may have entered its term yet */
+        return (sim_claim){.kind = SIM_CLAIM_FUTURE};
+    return m->reply ? claim_of_reply(m) : claim_of_request(m);
+}
+
 sim_claim trace_classify(trace_envelope *m)
 {
     m->kind = sim_message_classify(m->type);
@@ -135,7 +145,5 @@ sim_claim trace_classify(trace_envelope *m)
     m->rpc = m->kind.rpc < TRACE_RPC_COUNT ? m->kind.rpc : TRACE_RPC_OTHER;
     m->reply = m->kind.reply;
     m->answer = answer_of(m);
-    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* nobody may have entered its term yet */
-        return (sim_claim){.kind = SIM_CLAIM_FUTURE};
-    return m->reply ? claim_of_reply(m) : claim_of_request(m);
+    return trace_claim_of(m);
 }
