@@ -1,5 +1,6 @@
-"""An engine that commits late, and one that goes on after a breach."""
+"""An engine that commits late, lacks a request, or goes on after a breach."""
 
+import json
 import re
 
 import pytest
@@ -54,6 +55,22 @@ def test_a_write_that_returns_after_a_breach_is_a_result(t):
     t.wavetank("run", *engine, scenario).expect(1, out="leads_without_majority")
     waived = "--waive", "leads_without_majority"
     t.wavetank("run", *engine, *waived, scenario).expect(1, not_err="Assertion")
+
+
+def test_a_random_run_skips_an_unsupported_request(t):
+    needs_compiler()
+    table = "const sim_engine wavetank_engine"
+    refusal = """static void step_down(void *self, sim_us now) {
+        server *s = self;
+        sim_outbox_begin(&s->out);
+        sim_outbox_failed(&s->out, SIM_UNSUPPORTED "step down"); }
+    """
+    creates = "    .create = create,\n"
+    engine = c_engine(t, (table, refusal + table), (creates, creates + ".step_down = step_down,"))
+    searched = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..40", "--json").expect(0)
+    assert json.loads(searched.out)["outcomes"] == {"judged": 40, "failed": 0, "not_judged": {}}
+    script = t.scenario("a.scenario", "cluster 3\nelect n1\nstep_down n1\n")
+    t.wavetank("run", "--engine", engine, script).expect(0, out="1 not applicable")
 
 
 def test_check_waits_as_long_as_a_search(t):

@@ -26,6 +26,7 @@ typedef struct search_generator {
     bool mixes_sizes;                     /* some writes are long */
     bool exceeds_page;                    /* and some of those are larger than a page */
     search_patience patience;             /* of its probes */
+    const uint16_t *skipped_from; /* by verb: the first move that it skips, or 0; or NULL */
     bool omits_steps;                     /* a tactic loses some of its faults and cures */
     bool splits_voters;                   /* interrupted changes have disjoint majorities */
     bool follows_repairs;                 /* a server leads soon after its log was rewritten */

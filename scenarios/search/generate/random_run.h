@@ -69,7 +69,7 @@ typedef struct search_run {
     bool endless;            /* a command passed its limit of events */
     bool needs_more_time;    /* a probe did, so the run is played again with longer waits */
     bool had_harmless_storm; /* so it is played again without that watch (storm.h) */
-    bool was_repeated;       /* for the sake of longer waits */
+    bool was_repeated;       /* for longer waits, or without an unsupported request */
     bool is_unproven;        /* it has an unsafe step, and a last probe that may time out */
     search_storm_cut cut;    /* of its drill, or of its last move */
     step_remarks remarks;
@@ -81,8 +81,8 @@ typedef struct search_run {
     char unsupported[SEARCH_CAUSE_BYTES]; /* why its result is VERDICT_NOT_APPLICABLE */
 } search_run;
 
-/* Generates and plays the run of a seed, and judges its steps.  `observer` may be NULL; it does
- * not see the end of a wait that had to be made longer.  search_judge() has the last word on a
+/* Generates and plays the run of a seed, and judges its steps.  `observer` may be NULL; it can
+ * see only the first play of a run that is repeated.  search_judge() has the last word on a
  * finding. */
 search_result search_run_seed(const search_space *space, uint64_t seed,
                               const sim_observer *observer, search_run *run);
