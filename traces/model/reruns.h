@@ -37,13 +37,6 @@ typedef struct trace_remedy {
     char text[TRACE_REMEDY_TEXT_BYTES]; /* printable: "with `settle` before line 4" */
 } trace_remedy;
 
-/* What it means that the built-in Raft passes where a library fails. */
-typedef enum trace_engine_advice {
-    TRACE_ENGINE_UNJUDGED,
-    TRACE_ENGINE_MAY_DIFFER, /* the scenario is handwritten, and no step is guilty */
-    TRACE_ENGINE_IS_SUSPECT,
-} trace_engine_advice;
-
 typedef struct trace_reruns { /* plain data */
     trace_remedy changes[TRACE_REMEDIES_MAX];
     uint32_t changes_n;
@@ -54,10 +47,6 @@ typedef struct trace_reruns { /* plain data */
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
     bool settle_is_useless; /* before the failed line; another wait may still work */
-    /* An edit with which the built-in Raft passes even with the library's guard of its leader,
-     * while the library still fails: "with `elect n2` in place of line 4".  Or empty. */
-    char refuted_edit[TRACE_REMEDY_TEXT_BYTES];
-    trace_engine_advice engine_advice; /* set by the caller that has the failed run */
     bool is_pending; /* the search is yet to come, so a NUL ends the report at its place */
 } trace_reruns;
 

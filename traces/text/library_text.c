@@ -3,8 +3,11 @@
 #include "sim/base/memory.h"
 #include "sim/checker/rules.h"
 #include "traces/causes/dependencies.h"
+#include "traces/model/event_times.h"
 #include "traces/model/phrases.h"
+#include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
+#include "traces/reason.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -182,9 +185,53 @@ static bool is_blameless(const trace *t, const trace_event *failure)
     return !blames;
 }
 
+uint64_t trace_failing_step(const trace *t)
+{
+    const trace_event *failure = trace_event_numbered(t, t->first_failure);
+    if (!failure || failure->kind != SIM_EVENT_EXPECT)
+        return 0;
+    const trace_event *e = trace_event_numbered(t, trace_reason(t, failure));
+    if (!e)
+        return 0;
+    if (e->kind == SIM_EVENT_REQUEST || e->kind == SIM_EVENT_RESPONSE)
+        return e->seq;
+    trace_waiting why;
+    return trace_why_it_fails(t, failure->seq, &why) && why.differs ? e->seq : 0;
+}
+
+static void put_failing_step(const trace *t, bool colour, sim_text *out)
+{
+    const uint64_t member = trace_failing_step(t);
+    if (!member)
+        return;
+    uint64_t *step = sim_alloc(((size_t)t->events_n + 1) * sizeof *step);
+    uint64_t *next = sim_alloc(((size_t)t->events_n + 1) * sizeof *next);
+    steps_find(t, step, next);
+    sim_text lines = {0};
+    for (uint64_t seq = step[member]; seq; seq = next[seq]) {
+        const trace_event *e = &t->events[seq - 1];
+        if (has_lines(e, /*shows_reports=*/false))
+            sim_text_format(&lines, "%s%s", lines.len ? "\n" : "", e->library->output);
+    }
+    if (lines.len) {
+        trace_put_heading("What the library printed in the failing step", colour, out);
+        sim_text_put(out, "  ");
+        trace_event_line(t, &t->events[step[member] - 1], colour, out);
+        sim_text_char(out, '\n');
+        put_lines(lines.at, "      ", '|', SHORT_LINES_OF_AN_EVENT, out);
+    }
+    sim_text_free(&lines);
+    free(step);
+    free(next);
+}
+
 void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
                                bool colour, sim_text *out)
 {
-    if (has_library_text(t) && !is_blameless(t, failure))
+    if (!has_library_text(t))
+        return;
+    if (is_blameless(t, failure))
+        put_failing_step(t, colour, out);
+    else
         put_output(t, failure, shown, true, colour, out);
 }

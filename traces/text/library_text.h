@@ -16,8 +16,11 @@ void trace_library_lines(const trace_event *e, const char *margin, uint32_t line
  * stack of a crash, is shortened to its first and last line. */
 void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
                          bool colour, sim_text *out);
-/* The same for a short report: a few lines of the marked steps. */
+/* The same for a short report: a few lines of the marked steps, or else of the failing step. */
 void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
                                bool colour, sim_text *out);
+/* An event of the step that has given the first failed line its actual value, or that has taken
+ * its request.  0: the line waits for a step that has not happened, or is no expectation. */
+uint64_t trace_failing_step(const trace *t);
 
 #endif

@@ -2,7 +2,6 @@
 #include "scenarios/run/reruns/portable.h"
 #include "scenarios/run/reruns/search.h"
 #include "sim/base/compare.h"
-#include "sim/base/hash.h"
 #include "sim/base/memory.h"
 #include "sim/builds.h"
 #include "sim/built_in.h"
@@ -35,19 +34,10 @@ typedef struct trial {
     volatile bool stop;
     bool has_passed, has_failed_line, has_hung;
     scenario_place line;               /* that has failed, */
-    uint64_t failure, found;           /* its failure_of(), and a hash of what it has found */
+    uint64_t found;                    /* and a hash of what it has found */
     election elections[ELECTIONS_MAX]; /* the latest ones, in their order */
     uint32_t elections_n;
 } trial;
-
-/* A hash of where and how the first line fails.  A run that keeps going has counted the later
- * expectations too, which would otherwise tell the rounds of a loop apart. */
-static uint64_t failure_of(const scenario_outcome *outcome, bool counts_expectations)
-{
-    const uint32_t numbers[] = {outcome->line, outcome->where.line,
-                                counts_expectations ? outcome->expects : 0};
-    return sim_hash_bytes(rerun_hash_found(outcome), numbers, sizeof numbers);
-}
 
 static scenario_place place_of(const scenario *s, size_t step)
 {
@@ -83,7 +73,7 @@ static void note_election(const scenario *s, size_t step, const sim *t, trial *r
     r->elections[r->elections_n++] = (election){place_of(s, step), loyal};
 }
 
-static void play_steps(const scenario *s, sim *t, bool keeps_going, trial *r)
+static void play_steps(const scenario *s, sim *t, trial *r)
 {
     scenario_outcome outcome;
     scenario_stepper *stepper = scenario_stepper_new(s, t, &r->stop, false, &outcome);
@@ -98,7 +88,6 @@ static void play_steps(const scenario *s, sim *t, bool keeps_going, trial *r)
     r->has_failed_line = stepper && step < scenario_steps_n(s) && rerun_applies(&outcome);
     if (r->has_failed_line) {
         r->line = place_of(s, step);
-        r->failure = failure_of(&outcome, !keeps_going);
         r->found = rerun_hash_found(&outcome);
     }
     r->has_hung = sim_engine_hung(t);
@@ -138,48 +127,12 @@ static void play(const scenario *original, const scenario_editor *text,
                  ? scenario_cluster(s, &over, &mistakes)
                  : NULL;
     if (t) {
-        play_steps(s, t, own->keep_going, r);
+        play_steps(s, t, r);
         sim_free(t);
     }
     scenario_diagnostics_free(&mistakes);
     scenario_free(s);
     free((void *)options);
-}
-
-/* ---- the proof --------------------------------------------------------------------------- */
-
-static bool declares_guard(const scenario *s)
-{
-    const sim_engine *engine = scenario_config(s)->engine;
-    return engine->always_guards_leader && !sim_builds_of(engine);
-}
-
-bool rerun_guard_may_explain(const scenario *s, const scenario_outcome *failure)
-{
-    return declares_guard(s) && rerun_applies(failure);
-}
-
-bool rerun_guard_explains(const scenario *s, const scenario_overrides *over,
-                          const scenario_outcome *failure)
-{
-    static const rerun_change none;
-    if (!rerun_guard_may_explain(s, failure))
-        return false;
-    const uint64_t seed = over->seed ? *over->seed : scenario_config(s)->seed;
-    /* The two differ only in the guard, so that pre-vote alone is not taken for it. */
-    trial core = {.engine = &sim_engine_native,
-                  .seed = seed,
-                  .events_max = CORE_RUN_EVENTS_MAX,
-                  .adds_pre_vote = scenario_config(s)->engine->always_pre_vote};
-    trial twin = core;
-    twin.engine = &sim_engine_guarding;
-    scenario_editor text = {0};
-    scenario_editor_open(&text, s);
-    play(s, &text, over, &none, &twin);
-    if (twin.has_failed_line && twin.failure == failure_of(failure, !over->keep_going))
-        play(s, &text, over, &none, &core);
-    scenario_editor_free(&text);
-    return core.has_passed;
 }
 
 /* ---- edits ------------------------------------------------------------------------------- */
@@ -338,7 +291,6 @@ static bool restart_voters(rerun_subject *x, rerun_change *change)
 typedef struct edit_search {
     rerun_search *s;
     uint32_t library_runs;
-    rerun_change refuted; /* the first edit with which only the library fails */
 } edit_search;
 
 /* The twin has passed with the edit and the scenario's own seed.  True: it is offered. */
@@ -354,11 +306,8 @@ static bool confirm(edit_search *search, rerun_change *change)
     for (uint32_t i = 0; i < SEEDS; i++) {
         search->library_runs++;
         const trial r = try_on(x, change, scenario_config(x->s)->engine, i);
-        if (r.has_passed)
-            continue;
-        if (r.events && !r.stop && !search->refuted.edits_n)
-            search->refuted = *change;
-        return false;
+        if (!r.has_passed)
+            return false;
     }
     change->is_advice = rerun_try_whole(x, change, x->seed).passes;
     rerun_add_found(search->s, change, search->s->seeds);
@@ -385,13 +334,13 @@ void rerun_try_portable_edits(rerun_search *s)
 {
     static const rerun_change none;
     rerun_subject *x = &s->subject;
-    if (!declares_guard(x->s) || !rerun_has_budget(x))
+    const sim_engine *engine = scenario_config(x->s)->engine;
+    if (!engine->always_guards_leader || sim_builds_of(engine) || !rerun_has_budget(x))
         return;
     const trial twin = try_on_twin(x, &none);
     if (!twin.has_failed_line || !scenario_same_place(twin.line, x->line) ||
         twin.found != x->failure || !try_on(x, &none, &sim_engine_native, 0).has_passed)
         return;
     edit_search search = {.s = s};
-    if (!find_edit(&search, &twin) && search.refuted.edits_n)
-        rerun_describe_refuted(x, &search.refuted, &s->out->report);
+    (void)find_edit(&search, &twin);
 }

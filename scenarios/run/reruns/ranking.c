@@ -116,7 +116,7 @@ uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind)
 }
 
 /* The report is filled in rounds: round 1 has the first change of each sort, round 2 the
- * second, and so on.  That the engines differ with the same modes has round 0, because the
+ * second, and so on.  That the core passes with the same modes has round 0, because the
  * other changes may then hide a bug. */
 static uint32_t round_of(const rerun_search *s, uint32_t index)
 {

@@ -1,60 +1,13 @@
 /* preface.c - see preface.h. */
 #include "tools/wavetank/run/preface.h"
 #include "scenarios/lang/stepper.h"
-#include "scenarios/run/reruns/portable.h"
+#include "scenarios/run/reruns/reruns.h"
 #include "sim/builds.h"
 #include "sim/engine_settings.h"
 #include "sim/engines/outside/outside.h"
 #include "tools/wavetank/fuzz/documented.h"
 #include "tools/wavetank/fuzz/process_judges.h"
 #include "tools/wavetank/run/finding_report.h"
-
-#include <inttypes.h>
-
-/* ---- a legal difference ------------------------------------------------------------------ */
-
-typedef struct guard_question {
-    const scenario *s;
-    const scenario_overrides *over;
-    const scenario_outcome *failure;
-    bool explains;
-} guard_question;
-
-static void ask_guard(void *data)
-{
-    guard_question *q = data;
-    q->explains = rerun_guard_explains(q->s, q->over, q->failure);
-    POOL_CLEAR_PADDING(q);
-}
-
-/* A forged message can make the built-in core abort, so the reruns get a process. */
-static void put_legal_difference(const run_settings *s, const scenario *failed,
-                                 const scenario_outcome *outcome, sim_text *out)
-{
-    if (!rerun_guard_may_explain(failed, outcome))
-        return;
-    guard_question q = {failed, &s->over, outcome, false};
-    pool_loss loss = {0};
-    const bool has_answer =
-        pool_call((pool_function){.call = ask_guard, .data = &q, .bytes = sizeof q}, &loss);
-    sim_text_free(&loss.output);
-    if (!has_answer || !q.explains)
-        return;
-    sim_text words = sim_text_of("A legal difference explains ");
-    if (outcome->failures_n > 1)
-        sim_text_format(&words, "the first failure, in line %" PRIu32, outcome->line);
-    else
-        sim_text_put(&words, "this failure");
-    sim_text_format(
-        &words,
-        ": in %s, a node refuses every vote until its own election timer fires. So a "
-        "candidate can lose after `timeout`, and win in a later term after `elect`, which "
-        "then fires the voters' timers too. With this habit, the built-in Raft fails here "
-        "in the same way.",
-        scenario_config(failed)->engine->name);
-    sim_text_format(out, "%s\n\n", words.at);
-    sim_text_free(&words);
-}
 
 /* ---- a documented bug -------------------------------------------------------------------- */
 
@@ -97,7 +50,6 @@ static bool may_be_finding(const scenario *failed, const scenario_outcome *outco
 void run_put_preface(const run_settings *s, const scenario *failed,
                      const scenario_outcome *outcome, sim_text *out)
 {
-    put_legal_difference(s, failed, outcome, out);
     const sim_engine *engine = scenario_config(failed)->engine;
     sim_text library = {0}, script = {0};
     name_library(failed, &library);

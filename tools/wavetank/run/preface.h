@@ -1,5 +1,5 @@
-/* preface.h - what stands above the report of a library's failure: that a legal difference
- * explains it, or that it has the symptom of a documented bug.  Neither changes a verdict. */
+/* preface.h - what stands above the report of a library's failure: that it has the symptom of a
+ * documented bug.  That changes no verdict. */
 #ifndef TOOLS_RUN_PREFACE_H
 #define TOOLS_RUN_PREFACE_H
 #include "tools/wavetank/run/jobs.h"

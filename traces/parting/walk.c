@@ -1,0 +1,395 @@
+/* walk.c - goes from a fact with two values back to the step in which the runs part.
+ *
+ * Suppose that n1 follows on one side, and still leads on the other.
+ *
+ * 1. Its role was last equal after line 12.  The next change is what the other side lacks.
+ * 2. A refusal from n2 has caused that change.  The other side has no such delivery.
+ * 3. n2 has sent the refusal for a heartbeat of n1.  The other side has that input too.
+ * 4. If n2 had another role or term there, the question would begin again with that fact.  It
+ *    has not, so this is the step. */
+#include "sim/base/compare.h"
+#include "sim/base/memory.h"
+#include "traces/model/event_times.h"
+#include "traces/model/message_fields.h"
+#include "traces/model/node_states.h"
+#include "traces/parting/comparison.h"
+
+#include <stdlib.h>
+
+enum {
+    STEPS_MAX = 64,        /* of one walk */
+    COUNTERPARTS_MAX = 6,  /* of one input, whose states are compared */
+    LATEST_ENTRIES_MAX = 8 /* requests whose entries are compared for a vote */
+};
+
+bool parting_differs(const parting_comparison *c, parting_fact fact, parting_limits limits)
+{
+    return parting_value(&c->sides[PARTING_CORE], fact, limits.of[PARTING_CORE]) !=
+           parting_value(&c->sides[PARTING_LIBRARY], fact, limits.of[PARTING_LIBRARY]);
+}
+
+typedef struct walk {
+    parting_comparison *c;
+    int owner;                       /* the side that has the effect */
+    const parting_side *own, *other; /* that side, and the one that lacks it */
+    parting_fact fact;
+    uint64_t other_limit;
+} walk;
+
+static parting_limits limits_at(const walk *w, const trace_event *own, const trace_event *other)
+{
+    parting_limits limits;
+    limits.of[w->owner] = own->seq;
+    limits.of[!w->owner] = other->seq;
+    return limits;
+}
+
+static bool is_commanded(const trace *t, const trace_event *e)
+{
+    return e->cause && t->events[e->cause - 1].kind == SIM_EVENT_COMMAND;
+}
+
+/* ---- the same input on the other side ---- */
+
+static bool is_counterpart(const walk *w, const trace_event *input, const trace_event *e)
+{
+    if (e->kind != input->kind || e->node_id != input->node_id)
+        return false;
+    if (e->kind == SIM_EVENT_DELIVER)
+        return parting_is_alike(w->own, input, w->other, e, w->fact);
+    if (w->own->phase[input->seq] != w->other->phase[e->seq])
+        return false;
+    if (e->kind == SIM_EVENT_TIMER)
+        return e->as->timer.timer == input->as->timer.timer;
+    if (e->kind == SIM_EVENT_REQUEST)
+        return e->as->request.id == input->as->request.id &&
+               sim_equals(e->as->request.command, input->as->request.command);
+    return e->kind == SIM_EVENT_COMMAND || e->kind == SIM_EVENT_RESTART;
+}
+
+static uint64_t gap(uint64_t a, uint64_t b)
+{
+    return sim_max(a, b) - sim_min(a, b);
+}
+
+static uint64_t us_into_phase(const parting_side *side, const trace_event *e)
+{
+    const uint32_t phase = side->phase[e->seq];
+    return e->at_us - (phase ? side->commands.at[phase - 1]->at_us : 0);
+}
+
+typedef struct counterpart {
+    const trace_event *input;
+    bool has_other_load; /* only one of the two messages has entries */
+    uint64_t phases, us; /* by which it is apart */
+} counterpart;
+
+typedef struct counterparts { /* the most similar one first */
+    counterpart at[COUNTERPARTS_MAX + 1];
+    uint32_t n;
+} counterparts;
+
+static bool is_more_similar(const counterpart *a, const counterpart *b)
+{
+    if (a->has_other_load != b->has_other_load)
+        return b->has_other_load;
+    return a->phases != b->phases ? a->phases < b->phases : a->us < b->us;
+}
+
+static void add_counterpart(const walk *w, const trace_event *input, const trace_event *e,
+                            counterparts *found)
+{
+    const counterpart new = {
+        .input = e,
+        .has_other_load = e->kind == SIM_EVENT_DELIVER &&
+                          !trace_event_fields(e).entries_n != !trace_event_fields(input).entries_n,
+        .phases = gap(w->own->phase[input->seq], w->other->phase[e->seq]),
+        .us = gap(us_into_phase(w->own, input), us_into_phase(w->other, e))};
+    uint32_t at = found->n;
+    for (; at && is_more_similar(&new, &found->at[at - 1]); at--)
+        found->at[at] = found->at[at - 1];
+    found->at[at] = new;
+    if (found->n < COUNTERPARTS_MAX)
+        found->n++;
+}
+
+/* The first seq of the other side in the phase of this event. */
+static uint64_t same_phase(const walk *w, const trace_event *own)
+{
+    const uint32_t phase = w->own->phase[own->seq];
+    return phase ? parting_end_of(w->other, phase - 1) : 1;
+}
+
+/* A message may arrive in any phase after that of its sending. */
+static counterparts find_counterparts(const walk *w, const trace_event *input)
+{
+    const trace_event *start =
+        input->kind == SIM_EVENT_DELIVER ? trace_send_of(w->own->t, input) : input;
+    counterparts found = {0};
+    for (uint64_t seq = same_phase(w, start); seq < w->other_limit; seq++) {
+        const trace_event *e = &w->other->t->events[seq - 1];
+        if (is_counterpart(w, input, e))
+            add_counterpart(w, input, e, &found);
+    }
+    return found;
+}
+
+/* Whether the other side has sent this message too, although it has not arrived: in the same
+ * phase, or for the same input. */
+static bool is_also_sent(const walk *w, const trace_event *send, const counterparts *inputs)
+{
+    const uint32_t phase = w->own->phase[send->seq];
+    for (uint64_t seq = same_phase(w, parting_input_of(w->own, send)); seq < w->other_limit;
+         seq++) {
+        const trace_event *e = &w->other->t->events[seq - 1];
+        if (e->kind != SIM_EVENT_SEND || !parting_is_alike(w->own, send, w->other, e, w->fact))
+            continue;
+        const trace_event *fate = event_sequel(w->other->model, e);
+        if (w->other->phase[seq] == phase && fate && fate->kind == SIM_EVENT_DROP)
+            return true;
+        for (uint32_t i = 0; i < inputs->n; i++)
+            if (parting_input_of(w->other, e) == inputs->at[i].input)
+                return true;
+    }
+    return false;
+}
+
+/* ---- what has differed before the two steps ---- */
+
+typedef struct difference { /* its fact is PARTING_NO_FACT if there is none */
+    parting_fact fact;
+    parting_limits limits;
+} difference;
+
+static difference compare(const walk *w, parting_fact fact, parting_limits limits)
+{
+    return parting_differs(w->c, fact, limits) ? (difference){fact, limits} : (difference){0};
+}
+
+/* Whether the message's term is below that of its receiver (-1), equal (0) or above (1). */
+static int relative_term(const parting_side *side, const trace_event *delivery)
+{
+    const uint64_t own = trace_node_after(side->model, delivery->node_id, delivery->seq - 1).term;
+    const uint64_t sent = trace_envelope_of(delivery)->head.term;
+    return (sent > own) - (sent < own);
+}
+
+static difference compare_logs(const walk *w, sim_id node, parting_limits limits)
+{
+    const size_t n = w->c->requests_n;
+    for (size_t request = n - sim_min(n, LATEST_ENTRIES_MAX) + 1; request <= n; request++) {
+        const parting_fact has = {PARTING_HAS, node, .request = request};
+        if (parting_differs(w->c, has, limits))
+            return (difference){has, limits};
+    }
+    return (difference){0};
+}
+
+static difference compare_for_message(const walk *w, const trace_event *own,
+                                      const trace_event *other)
+{
+    const trace_envelope *m = trace_envelope_of(own);
+    const parting_limits now = limits_at(w, own, other);
+    const parting_limits sent =
+        limits_at(w, trace_send_of(w->own->t, own), trace_send_of(w->other->t, other));
+    const int relation = relative_term(w->own, own);
+    if (w->fact.kind == PARTING_TERM || relation != relative_term(w->other, other)) {
+        const difference of_receiver = compare(w, (parting_fact){PARTING_TERM, .node = m->head.to}, now);
+        if (of_receiver.fact.kind)
+            return of_receiver;
+        return compare(w, (parting_fact){PARTING_TERM, .node = m->head.from}, sent);
+    }
+    if (m->reply || (m->rpc != TRACE_RPC_VOTE && m->rpc != TRACE_RPC_PRE_VOTE))
+        return (difference){0};
+    const parting_fact vote = {PARTING_VOTE, .node = m->head.to};
+    if (!relation && parting_differs(w->c, vote, now))
+        return (difference){vote, now};
+    const difference of_voter = compare_logs(w, m->head.to, now);
+    return of_voter.fact.kind ? of_voter : compare_logs(w, m->head.from, sent);
+}
+
+/* A fact on which the step may depend, and that has had two values before it. */
+static difference find_earlier_difference(const walk *w, const trace_event *own,
+                                          const trace_event *other)
+{
+    const sim_id node = own->node_id;
+    if (!node || own->kind == SIM_EVENT_RESTART)
+        return (difference){0};
+    const parting_limits now = limits_at(w, own, other);
+    const parting_fact role = {PARTING_ROLE, .node = node};
+    if (parting_differs(w->c, role, now))
+        return (difference){role, now};
+
+    const parting_fact has = {PARTING_HAS, node, w->fact.request, w->fact.index};
+    const bool is_about_entry = has.request || has.index;
+    const bool is_same_fact = w->fact.kind == PARTING_HAS && w->fact.node == node;
+    if (is_about_entry && !is_same_fact && parting_differs(w->c, has, now))
+        return (difference){has, now};
+
+    if (own->kind == SIM_EVENT_DELIVER)
+        return compare_for_message(w, own, other);
+    if (w->fact.kind == PARTING_TERM)
+        return compare(w, (parting_fact){PARTING_TERM, .node = node}, now);
+    return (difference){0};
+}
+
+/* ---- the walk ---- */
+
+static parting_step step_of(const walk *w, const trace_event *effect, const trace_event *own,
+                            const trace_event *other)
+{
+    parting_step step = {.effect = effect, .owner = w->owner, .fact = w->fact};
+    step.inputs[w->owner] = own;
+    step.inputs[!w->owner] = other;
+    return step;
+}
+
+/* Both sides have the input.  Either they part here, or the node's state has differed. */
+static parting_step end_at(const walk *w, const trace_event *effect, const trace_event *input,
+                           const counterparts *others)
+{
+    for (uint32_t i = 0; i < others->n; i++)
+        if (!find_earlier_difference(w, input, others->at[i].input).fact.kind)
+            return step_of(w, effect, input, others->at[i].input);
+    const difference earlier = find_earlier_difference(w, input, others->at[0].input);
+    return parting_why_differs(w->c, earlier.fact, earlier.limits);
+}
+
+/* A timer has fired by itself on only one side.  That is chance, unless its node has ignored
+ * the last message, and has heeded it on the other side. */
+static parting_step end_at_timer(const walk *w, const trace_event *timer)
+{
+    const trace_event *heard = timer;
+    while (heard->kind != SIM_EVENT_COMMAND && heard->seq > 1 &&
+           (heard->kind != SIM_EVENT_DELIVER || heard->node_id != timer->node_id))
+        heard--;
+    if (heard->kind != SIM_EVENT_DELIVER || !heard->as->message.ignored)
+        return (parting_step){0};
+    const counterparts others = find_counterparts(w, heard);
+    for (uint32_t i = 0; i < others.n; i++) {
+        const trace_event *other = others.at[i].input;
+        if (!other->as->message.ignored && !find_earlier_difference(w, heard, other).fact.kind)
+            return step_of(w, heard, heard, other);
+    }
+    return (parting_step){0};
+}
+
+/* An election or a commit needs several replies.  The first that the other side lacks says more
+ * than the one that has happened to complete the quorum. */
+static const trace_event *input_behind(const walk *w, const trace_event *effect)
+{
+    const trace_event *input = parting_input_of(w->own, effect);
+    for (const trace_event *e = input; e && e <= effect; e = parting_next(w->own, e)) {
+        uint32_t n;
+        const uint64_t *quorum = trace_causes(e, &n);
+        for (uint32_t i = 0; i < n; i++) {
+            const trace_event *support = trace_event_numbered(w->own->t, quorum[i]);
+            if (support->kind == SIM_EVENT_DELIVER && !find_counterparts(w, support).n)
+                return support;
+        }
+    }
+    return input;
+}
+
+parting_step parting_why_missing(parting_comparison *c, int owner, const trace_event *effect,
+                                 parting_fact fact, parting_limits limits)
+{
+    const walk w = {c, owner, &c->sides[owner], &c->sides[!owner], fact, limits.of[!owner]};
+    for (uint32_t i = 0; i < STEPS_MAX; i++) {
+        const trace_event *input = effect->kind == SIM_EVENT_TIMER && i
+                                       ? trace_event_numbered(w.own->t, effect->cause)
+                                       : input_behind(&w, effect);
+        const counterparts others = find_counterparts(&w, input);
+        if (effect->kind == SIM_EVENT_SEND && is_also_sent(&w, effect, &others))
+            break; /* it was lost or is late */
+        if (others.n)
+            return end_at(&w, effect, input, &others);
+        if (input->kind == SIM_EVENT_DELIVER)
+            effect = trace_send_of(w.own->t, input);
+        else if (input->kind != SIM_EVENT_TIMER)
+            break;
+        else if (is_commanded(w.own->t, input))
+            effect = input;
+        else
+            return end_at_timer(&w, input);
+    }
+    return (parting_step){0};
+}
+
+/* ---- the changes of a fact ---- */
+
+/* The events from the seq `first` to the limit that change the fact.  The caller frees `at`. */
+static event_list changes_of(const parting_side *side, parting_fact fact, uint64_t first,
+                             uint64_t limit)
+{
+    event_list changes = {0};
+    uint64_t value = parting_value(side, fact, first);
+    for (uint64_t seq = first; seq < limit; seq++) {
+        const trace_event *e = &side->t->events[seq - 1];
+        if (fact.node && e->node_id != fact.node)
+            continue;
+        const uint64_t now = parting_value(side, fact, seq + 1);
+        if (now != value)
+            event_list_add(&changes, e);
+        value = now;
+    }
+    return changes;
+}
+
+static parting_limits ends_of(const parting_comparison *c, uint32_t phase)
+{
+    return (parting_limits){{parting_end_of(&c->sides[PARTING_CORE], phase),
+                             parting_end_of(&c->sides[PARTING_LIBRARY], phase)}};
+}
+
+/* The end of the last whole phase after which the fact was equal, or else the beginning. */
+static parting_limits last_agreement(const parting_comparison *c, parting_fact fact,
+                                     parting_limits limits)
+{
+    parting_limits agreed = {{1, 1}};
+    for (uint32_t phase = 0;; phase++) {
+        const parting_limits ends = ends_of(c, phase);
+        if (ends.of[PARTING_CORE] >= limits.of[PARTING_CORE] ||
+            ends.of[PARTING_LIBRARY] >= limits.of[PARTING_LIBRARY])
+            return agreed;
+        if (!parting_differs(c, fact, ends))
+            agreed = ends;
+    }
+}
+
+static uint32_t phase_of(const parting_comparison *c, const parting_step *step)
+{
+    return c->sides[step->owner].phase[step->inputs[step->owner]->seq];
+}
+
+parting_step parting_why_differs(parting_comparison *c, parting_fact fact, parting_limits limits)
+{
+    if (!c->facts_left)
+        return (parting_step){0};
+    c->facts_left--;
+    const parting_limits agreed = last_agreement(c, fact, limits);
+    event_list changes[PARTING_SIDES];
+    for (int side = 0; side < PARTING_SIDES; side++)
+        changes[side] = changes_of(&c->sides[side], fact, agreed.of[side], limits.of[side]);
+
+    size_t shared = 0; /* changes that both sides make alike */
+    for (; shared < sim_min(changes[PARTING_CORE].n, changes[PARTING_LIBRARY].n); shared++) {
+        const parting_limits after = {{changes[PARTING_CORE].at[shared]->seq + 1,
+                                       changes[PARTING_LIBRARY].at[shared]->seq + 1}};
+        if (parting_differs(c, fact, after))
+            break;
+    }
+
+    parting_step earliest = {0};
+    for (int side = 0; side < PARTING_SIDES; side++) {
+        if (shared == changes[side].n)
+            continue;
+        const parting_step step =
+            parting_why_missing(c, side, changes[side].at[shared], fact, limits);
+        if (step.effect && (!earliest.effect || phase_of(c, &step) < phase_of(c, &earliest)))
+            earliest = step;
+    }
+    for (int side = 0; side < PARTING_SIDES; side++)
+        free((void *)changes[side].at);
+    return earliest;
+}
