@@ -329,7 +329,8 @@ def objections(run, call):
     voter = run.state(call.delivery["node"], call.delivery["seq"] - 1)
     request = call.request
     found = {LOG} if "last" in request and is_ahead(voter.last, point(request["last"])) else set()
-    found |= {TERM} if request.get("term", voter.term) < voter.term else set()
+    least_term = voter.term + (request["type"] == "PreVote")
+    found |= {TERM} if request.get("term", least_term) < least_term else set()
     has_voted = voter.vote not in ("", request["from"]) and request.get("term") == voter.term
     return found | ({VOTE} if has_voted and request["type"] == "RequestVote" else set())
 

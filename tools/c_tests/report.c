@@ -4,6 +4,7 @@
 #include "sim/os/os.h"
 #include "tools/c_tests/inner.h"
 #include "tools/wavetank/io/write.h"
+#include "traces/causes/opening.h"
 #include "traces/waiting/waiting.h"
 
 #include <assert.h>
@@ -133,7 +134,7 @@ void c_test_report(const run *ran, const char *trace_path, sim_text *out)
     (ran->trace->header.source[0].len ? run_report_short : run_report)(ran, false, out);
     if (!trace_path)
         return;
-    const uint64_t seq = trace_replay_seq(ran->trace, run_failing_seq(ran));
+    const uint64_t seq = trace_opening_seq(ran->trace, run_failing_seq(ran));
     sim_text_put(out, "\nWhat next");
     add_command("show the state", "replay", trace_path, out);
     sim_text_format(out, " --at %" PRIu64, seq);

@@ -16,6 +16,7 @@
 enum {
     REQUESTS_OPEN_MAX = 256, /* that are searched for the request of a response */
     CHUNKS_MAX = 64,         /* of one snapshot */
+    REPORTS_MAX = 64,        /* of a disk, that are searched for the one behind a commit */
     MEMBERSHIPS_MAX = 8,     /* of each server, that are searched for the origin of one */
 };
 
@@ -126,12 +127,33 @@ static uint64_t changed_before(const walk *w, sim_id node, node_list part, uint6
     return e ? e->seq : 0;
 }
 
+/* A leader's commit rests on its disk's latest report that reaches the index, even if that was
+ * about an older entry.  Without one, this is the latest report of all. */
+static uint64_t report_behind(const walk *w, const trace_event *commit, uint64_t latest)
+{
+    uint64_t seq = latest;
+    for (uint32_t i = 0; seq && i < REPORTS_MAX; i++) {
+        const trace_event *e = &w->t->events[seq - 1];
+        const bool is_late = trace_disk_op(e) == SIM_DISK_OP_NOTIFIED;
+        if ((is_late ? e->as->disk.up_to.index : e->delta->durable) >= commit->as->range.to)
+            return seq;
+        if (!is_late)
+            break;
+        seq = changed_before(w, commit->node_id, LIST_STORED, seq);
+    }
+    return latest;
+}
+
 static void follow_state(const walk *w, const trace_event *e, state_use use, uint32_t distance)
 {
-    for (node_list part = 0; part < NODE_LISTS; part++)
-        if (uses[use][part])
-            distance_lower(w->d, changed_before(w, e->node_id, part, w->d->step[e->seq]),
-                           distance + uses[use][part]);
+    for (node_list part = 0; part < NODE_LISTS; part++) {
+        if (!uses[use][part])
+            continue;
+        uint64_t change = changed_before(w, e->node_id, part, w->d->step[e->seq]);
+        if (use == USE_COMMIT && part == LIST_STORED)
+            change = report_behind(w, e, change);
+        distance_lower(w->d, change, distance + uses[use][part]);
+    }
 }
 
 /* A snapshot that arrives depends on the chunks that have come since the node's last one. */

@@ -16,7 +16,9 @@
 #include "traces/causes/marks.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
+#include "traces/model/node_states.h"
 #include "traces/model/requests/request_steps.h"
+#include "traces/model/snapshots.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
 #include "traces/model/violations.h"
@@ -73,6 +75,22 @@ static void start_at_compaction(const trace *t, const trace_event *violation,
     distance_lower(d, d->compaction, 1);
 }
 
+/* A restart that changes a node's members may have them from its snapshot. */
+static void start_at_loaded_members(const trace *t, const trace_event *violation,
+                                    trace_dependencies *d)
+{
+    const trace_event *restart = trace_event_numbered(t, violation->as->violation.other_seq);
+    const trace_event *snapshot = restart ? trace_loaded_snapshot(t, restart) : NULL;
+    if (!snapshot || d->compaction)
+        return;
+    trace_model *model = trace_model_new(t);
+    const char *before = trace_node_after(model, restart->node_id, restart->seq - 1).config;
+    if (!sim_equals(before, restart->delta->config_text))
+        d->compaction = snapshot->seq;
+    trace_model_free(model);
+    distance_lower(d, d->compaction, 1);
+}
+
 /* Starts at the facts of a violation, or at the event that gave a failed expectation its actual
  * value; for a request with retries, at the attempt with which the wait began. Returns false if
  * there is no such event. */
@@ -88,6 +106,7 @@ static bool start_at_failure(const trace *t, const trace_event *e, const trace_w
     distance_lower(d, e->as->violation.other_seq, 0);
     start_at_lost_commit(t, e, d);
     start_at_compaction(t, e, d);
+    start_at_loaded_members(t, e, d);
     return e->as->violation.one_seq || e->as->violation.other_seq;
 }
 

@@ -77,7 +77,8 @@ typedef struct trace_dependencies {
     uint64_t failure;      /* that the rest is about: the first violation, else `end` */
     uint64_t facts[2];     /* the seq of the first violation's facts; 0: none */
     uint64_t evidence[2];  /* by fact: its log index (see above); 0: none */
-    uint64_t compaction;   /* a snapshot behind which a restart has lost all entries, or 0 */
+    uint64_t compaction;   /* a snapshot by which a restart has lost entries or members, or 0 */
+    uint64_t circle;       /* the first delivery of messages that circle without end, or 0 */
     trace_waiting waiting; /* at `end`; it has no lines unless the run is stuck */
     trace_loss losses[TRACE_LOSSES_MAX]; /* of what the failure is about, oldest first */
     uint32_t losses_n;

@@ -96,6 +96,7 @@ static bool mark_circle(const trace *t, const trace_event *last, trace_dependenc
     last = last->kind == SIM_EVENT_SEND ? trace_delivery_behind(t, last) : last;
     if (!last || last->kind != SIM_EVENT_DELIVER || !circle_find_start(t, last, first))
         return false;
+    d->circle = first[CIRCLE_DELIVERY]->seq;
     for (int i = 0; i < CIRCLE_EVENTS; i++) {
         add_mark(t, d, first[i]->seq);
         distance_lower(d, d->step[first[i]->seq], 0);

@@ -6,6 +6,7 @@
  * a scenario by itself. */
 #include "sim/base/memory.h"
 #include "traces/causes/dependencies.h"
+#include "traces/causes/opening.h"
 #include "traces/export/page_parts.h"
 #include "traces/export/summary_text.h"
 #include "traces/model/commits.h"
@@ -640,8 +641,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     put_pictures(o, t, usual, moments);
     if (t->imported || trace_has_load(t))
         put_timeline(o, t);
-    const uint64_t fault =
-        trace_guilty_step(&d) ? trace_guilty_step(&d)->step : trace_replay_seq(t, d.failure);
+    const uint64_t fault = trace_opening_of(t, &d);
     if (fault != d.failure)
         page_put_number(o, "fault", fault);
     page_put_course(o, t, &usual, !width);

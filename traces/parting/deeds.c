@@ -119,9 +119,11 @@ static const char *const role_words[] = {[SIM_FOLLOWER] = "a follower",
 static void add_role(reader *r, const trace_event *e)
 {
     const char *role = role_words[e->as->role.to];
-    add(r, e,
-        (parting_deed){.words = format(r->arena, "becomes %s", role),
-                       .omission = format(r->arena, "does not become %s", role)});
+    /* Only the role of an input's node is known to have been the same on both sides. */
+    const char *omission = r->input->node_id
+                               ? format(r->arena, "stays %s", role_words[e->as->role.from])
+                               : format(r->arena, "does not become %s", role);
+    add(r, e, (parting_deed){.words = format(r->arena, "becomes %s", role), .omission = omission});
 }
 
 /* The number counts only if the fact is about it.  Otherwise it may have differed all along. */
@@ -230,6 +232,17 @@ static void add_change(reader *r, const trace_event *e)
     }
 }
 
+/* Unless the fact is about an entry, two calls count as the same whatever entries and commit
+ * index they bring.  So what they do to the log cannot be compared. */
+static bool follows_from_load(const reader *r, const trace_event *e)
+{
+    const parting_fact_kind fact = r->step->fact.kind;
+    return (e->kind == SIM_EVENT_APPEND || e->kind == SIM_EVENT_TRUNCATE ||
+            e->kind == SIM_EVENT_COMMIT) &&
+           r->input->kind == SIM_EVENT_DELIVER && !trace_envelope_of(r->input)->reply &&
+           fact != PARTING_HAS && fact != PARTING_COMMITS && fact != PARTING_APPLIES;
+}
+
 static void add_event(reader *r, const trace_event *e)
 {
     if (e->kind == SIM_EVENT_SEND)
@@ -242,7 +255,7 @@ static void add_event(reader *r, const trace_event *e)
         add_ignoring(r, e, e->as->message.ignored);
     else if (e->kind == SIM_EVENT_TIMER)
         add_ignoring(r, e, e->as->timer.ignored);
-    else
+    else if (!follows_from_load(r, e))
         add_change(r, e);
     add_leader(r, e);
 }

@@ -8,6 +8,7 @@
 #include "traces/causes/dependencies.h"
 #include "traces/faults.h"
 #include "traces/model/phrases.h"
+#include "traces/model/snapshots.h"
 #include "traces/shorthand.h"
 #include "traces/text/line_number.h"
 #include "traces/text/notation.h"
@@ -130,6 +131,8 @@ static void put_effect(const step_printer *p, const trace_event *e, sim_text *ou
                         e->as->apply.took ? "" : ", no effect");
     if (e->kind == SIM_EVENT_SNAPSHOT && e->delta->changed & SIM_STATE_LAST)
         sim_text_format(out, " (log now ends at %s)", trace_entry(e->delta->last).text);
+    if (e->seq == p->d->compaction)
+        trace_put_snapshot_members(p->t, e, out);
 }
 
 static bool uses_members(const step_printer *p, uint64_t step)

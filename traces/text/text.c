@@ -11,6 +11,7 @@
 #include "traces/model/node_options.h"
 #include "traces/model/phrases.h"
 #include "traces/model/server_logs/origin.h"
+#include "traces/model/snapshots.h"
 #include "traces/model/transit.h"
 #include "traces/shorthand.h"
 #include "traces/text/fates.h"
@@ -126,6 +127,7 @@ void trace_event_line(const trace *t, const trace_event *e, bool colour, sim_tex
     if (build)
         sim_text_format(out, " with build %s", build);
     put_delta(t, e, out);
+    trace_put_snapshot_members(t, e, out);
     if (trace_witness(e))
         sim_text_format(out, " (reported by %s)", t->names[trace_witness(e)]);
     if (*shade)

@@ -117,6 +117,22 @@ static wait_request failure_behind_role(const inquiry *q)
     return any.attempt && trace_load_of(q->t, any.attempt) ? any : (wait_request){0};
 }
 
+/* Whether an expectation about this request has held since its answer. */
+static bool is_expected(inquiry *q, wait_request r)
+{
+    const char *name = trace_or_empty(r.attempt->as->request.name);
+    for (const trace_event *e = r.response; *name && e < q->now; e++) {
+        if (e->kind != SIM_EVENT_EXPECT || !e->as->expect.passed)
+            continue;
+        trace_parts parts;
+        trace_parts_of(q->t, e, &q->arena, &parts);
+        for (uint32_t i = 0; i < parts.n; i++)
+            if (sim_equals(parts.at[i].about, name))
+                return true;
+    }
+    return false;
+}
+
 static void say_failed_request(inquiry *q)
 {
     const wait_request r = q->is_about_election && !q->named_request ? failure_behind_role(q)
@@ -125,8 +141,11 @@ static void say_failed_request(inquiry *q)
         return;
     /* A lost write changes what the logs hold, but does not hold a later request up. */
     const trace_request_kind kind = request_record_of(q->model, r.attempt)->kind;
-    if (q->awaited && r.response->seq < wait_seq(q->began) &&
-        (kind == TRACE_REQUEST_WRITE || kind == TRACE_REQUEST_READ))
+    const bool is_clients = kind == TRACE_REQUEST_WRITE || kind == TRACE_REQUEST_READ;
+    if (is_clients && q->awaited && r.response->seq < wait_seq(q->began))
+        return;
+    /* One without an entry has changed nothing, and its author has not counted on it. */
+    if (is_clients && !r.index && is_expected(q, r))
         return;
     wait_cite(q, r.response);
     wait_say(q, WAIT_CONTEXT, "earlier, %s to %s (%s) failed with '%.*s'%s",

@@ -499,8 +499,11 @@ const char *wait_past_obstacle(inquiry *q, wait_request r);
 /* expects_effect: the author may have counted on a fault, so one without an effect is named
  * too. */
 void wait_say_scripted_faults(inquiry *q, bool expects_effect);
-/* scripted_reactions.c.  The words follow "n3 ignores AppendEntries", and cite the rule. */
+/* The next three are in scripted_reactions.c. */
 void wait_say_scripted_reactions(inquiry *q);
+/* The same for the rules that have delayed a request, even if they have ended. */
+void wait_say_reactions_on_path(inquiry *q, const trace_path *path);
+/* The words follow "n3 ignores AppendEntries", and cite the rule. */
 const char *wait_scripted_words(inquiry *q, const trace_event *caught);
 /* "is in force" or "is still in force in part", for a fault that has not ended. */
 const char *wait_force_words(const inquiry *q, const trace_fault_span *f);

@@ -81,22 +81,32 @@ static const trace_event *hopeless_since(const inquiry *q, wait_request r)
     return end;
 }
 
-const char *wait_past_obstacle_words(inquiry *q, wait_request r)
+/* since: the losses to a fault that had ended before this event are left out; or NULL. */
+static const char *obstacle_words(inquiry *q, wait_request r, const trace_event *since)
 {
     trace_path path;
     trace_path_of_request(q->model, r.attempt, r.response->seq, &path);
     wait_row row;
     wait_row_of_obstacle(&path, hopeless_since(q, r), &row);
     const char *text = "";
-    for (const wait_clause *c = row.clauses; c < row.clauses + row.clauses_n; c++)
-        if (c->leg->fault.set && !is_named(q, trace_fault_origin(&c->leg->fault)->line))
+    for (const wait_clause *c = row.clauses; c < row.clauses + row.clauses_n; c++) {
+        const trace_fault *f = &c->leg->fault;
+        const bool is_old_loss =
+            since && c->leg->transit == TRACE_TRANSIT_LOST && f->ended && f->ended < since;
+        if (f->set && !is_old_loss && !is_named(q, trace_fault_origin(f)->line))
             text = wait_join(q, text, "; ", wait_clause_words(q, c));
+    }
     trace_path_free(&path);
     return *text ? wait_in_past(q, text) : "";
 }
 
+const char *wait_past_obstacle_words(inquiry *q, wait_request r)
+{
+    return obstacle_words(q, r, NULL);
+}
+
 const char *wait_past_obstacle(inquiry *q, wait_request r)
 {
-    const char *text = wait_past_obstacle_words(q, r);
+    const char *text = obstacle_words(q, r, r.attempt);
     return *text ? wait_format(q, "; while it was open, %s", text) : "";
 }

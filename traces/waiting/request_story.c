@@ -122,6 +122,7 @@ static bool tell(const trace_model *m, const trace_event *request, const trace_e
                  wait_instant(q, r.path.legs->from_us));
         /* To a reason, the path adds another place, or a further line of the scenario. */
         is_told = wait_tell_path(q, &r.subject, &r.path) || !reason;
+        wait_say_reactions_on_path(q, &r.path);
         for (uint32_t i = 0; i < q->sentences_n; i++)
             is_told |= wait_shows_new_line(q, &q->sentences[i]);
         wait_pack(q, NULL, out);

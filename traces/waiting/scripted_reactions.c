@@ -74,20 +74,47 @@ static bool is_overcome(const inquiry *q, const catches *c)
     return false;
 }
 
+static void say_catches(inquiry *q, wait_rank rank, const catches *c)
+{
+    const bool refuses = c->last->as->message.scripted == SIM_SCRIPTED_REFUSE;
+    wait_drop_citations(q);
+    const char *line = wait_place(q, c->command);
+    wait_say(q, rank, "%s made %s %s %s %s from %s: \"%s\"", line, wait_names(q, c->receivers),
+             refuses ? "refuse" : "ignore", wait_number(q, c->n), c->type ? c->type : "messages",
+             wait_names(q, c->senders), trace_scripted_reason(c->last));
+}
+
 /* It does not claim a cause.  That is left to the sentences about the last messages. */
 void wait_say_scripted_reactions(inquiry *q)
 {
     catches all[RULES_TOLD_MAX];
     const size_t n = find_catches(q, all);
+    for (const catches *c = all; c < all + n; c++)
+        if (!wait_has_cited_line(q, c->command->line) && !is_overcome(q, c))
+            say_catches(q, WAIT_SCRIPTED, c);
+}
+
+/* Whether the rule has caught a message for which the request has waited. */
+static bool is_on_path(const inquiry *q, const catches *c, const trace_path *path)
+{
+    for (trace_spell s = {0}; trace_path_next_spell(path, &s);) {
+        for (uint32_t i = 0; i < s.obstacles_n; i++) {
+            const trace_event *send = s.obstacles[i]->send;
+            const trace_event *end = send ? wait_message_of(q, send).end : NULL;
+            if (end && rule_of(q, end) == c->command)
+                return true;
+        }
+    }
+    return false;
+}
+
+void wait_say_reactions_on_path(inquiry *q, const trace_path *path)
+{
+    catches all[RULES_TOLD_MAX];
+    const size_t n = find_catches(q, all);
     for (const catches *c = all; c < all + n; c++) {
-        if (wait_has_cited_line(q, c->command->line) || is_overcome(q, c))
-            continue;
-        const bool refuses = c->last->as->message.scripted == SIM_SCRIPTED_REFUSE;
-        wait_drop_citations(q);
-        const char *line = wait_place(q, c->command);
-        wait_say(q, WAIT_SCRIPTED, "%s made %s %s %s %s from %s: \"%s\"", line,
-                 wait_names(q, c->receivers), refuses ? "refuse" : "ignore",
-                 wait_number(q, c->n), c->type ? c->type : "messages",
-                 wait_names(q, c->senders), trace_scripted_reason(c->last));
+        const uint32_t line = c->command->line;
+        if (!wait_has_cited_line(q, line) && !wait_reason_shows(q, line) && is_on_path(q, c, path))
+            say_catches(q, WAIT_CONTEXT, c);
     }
 }

@@ -14,6 +14,7 @@
 #include "tools/wavetank/replay/line_editor.h"
 #include "tools/wavetank/replay/screen/screen.h"
 #include "tools/wavetank/replay/source_session.h"
+#include "traces/causes/opening.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -472,16 +473,21 @@ static void do_key(debugger *s, const screen *shown, prompts *editors, int code)
     sim_text_free(&answer);
 }
 
-/* Without a place, it opens at the failure.  A report's own place for the failure, such as the
- * beginning of an outage, shows the reason too. */
+/* Without a place, it opens at the guilty step, at a loop's first round, or at the failure.
+ * The report's own place shows the reason too. */
 static screen *open_screen(debugger *s, uint64_t seq)
 {
     screen *shown = screen_new(s, !terminal_has_unicode());
     const uint64_t failing = screen_failure(shown);
-    if (failing && !seq)
-        s->seq = failing;
-    else if (failing && seq == trace_replay_seq(s->trace, failing))
-        screen_explain_at(shown, seq);
+    if (!failing)
+        return shown;
+    const uint64_t opening = trace_opening_seq(s->trace, failing);
+    screen_explain_at(shown, opening);
+    if (!seq) {
+        /* The outage of a bound is only offered, because the bound is stated at the failure. */
+        const bool is_outage = opening == trace_replay_seq(s->trace, failing);
+        s->seq = is_outage ? failing : opening;
+    }
     return shown;
 }
 

@@ -9,8 +9,11 @@
  * The trail is remembered, so that further presses of `c` stay on it. */
 #include "tools/wavetank/replay/debugger_causes.h"
 #include "scenarios/run/line_effects.h"
+#include "tools/wavetank/replay/debugger_view.h"
+#include "traces/causes/dependencies.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
+#include "traces/model/snapshots.h"
 #include "traces/reason.h"
 #include "traces/text/notation.h"
 
@@ -61,17 +64,33 @@ static bool prefers_request(const trace *t, const trace_trail *of_request,
            of_request->at[of_request->n - 1] == of_reason->at[n - 1];
 }
 
+/* The first round of the loop that the report has found for this failure, or 0. */
+static uint64_t circle_behind(const trace *t, const trace_event *e)
+{
+    if (!e || e->seq != trace_failing_seq(t) || !debugger_has_failure(t))
+        return 0;
+    trace_dependencies d;
+    trace_dependencies_find(t, &d);
+    const uint64_t circle = d.circle;
+    trace_dependencies_free(&d);
+    return circle;
+}
+
 /* The first of these that exists wins:
- * 1. the reason's own trail, which only a reason about an outage, a bound or a replaced entry
+ * 1. the first round of a loop, because its later rounds only lead to each other;
+ * 2. the reason's own trail, which only a reason about an outage, a bound or a replaced entry
  * has;
- * 2. the way of the event's request, or the way through the reason's events to its faults;
- * 3. the events that the reason cites, although they lead to no fault. */
+ * 3. the way of the event's request, or the way through the reason's events to its faults;
+ * 4. the events that the reason cites, although they lead to no fault. */
 void debugger_begin_trail(debugger_outages *d, uint64_t seq)
 {
     const trace_event *e = trace_event_numbered(d->t, seq);
     trace_waiting why = {0};
     const bool has_reason = find_reason(d->t, e, &why);
     trace_trail trail = why.replacement ? (trace_trail){{why.replacement}, 1} : why.trail;
+    const uint64_t circle = circle_behind(d->t, e);
+    if (circle)
+        trail = (trace_trail){{circle}, 1};
     if (!trail.n) {
         if (has_reason)
             trail = trace_trail_of_reason(d->model, seq, &why);
@@ -110,9 +129,12 @@ static const trace_outage *outage_begun_by(const debugger_outages *d, const trac
 }
 
 /* The event's cause, or 0.  A timer that its own last expiry has set leads to the first of that
- * series. */
+ * series, and a restart to the snapshot that it loads. */
 static uint64_t direct_cause(const trace *t, const trace_event *e)
 {
+    const trace_event *snapshot = trace_loaded_snapshot(t, e);
+    if (snapshot)
+        return snapshot->seq;
     if (e->kind != SIM_EVENT_TIMER)
         return trace_reason(t, e);
     const trace_event *first = e;
@@ -196,6 +218,8 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
         return 0;
     }
     *words = next == direct ? NULL : trail_words(d, e, &d->t->events[next - 1]);
+    if (!*words && e->kind == SIM_EVENT_RESTART && next != e->cause)
+        *words = "it loads the snapshot of";
     if (!*words) {
         const bool skips_timers = e->kind == SIM_EVENT_TIMER && next != e->cause;
         *words = skips_timers ? "traced back to" : "caused by";

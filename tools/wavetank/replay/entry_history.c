@@ -31,7 +31,19 @@ static bool is_in_range(const history *h, uint64_t from, uint64_t to)
     return from <= h->entry.index && h->entry.index <= to;
 }
 
-/* A snapshot has only committed entries, so with any other it has replaced this one. */
+/* Whether the step of e appends at the entry's index, from e on. */
+static bool is_replaced_in_step(const history *h, const trace_event *e)
+{
+    const trace *t = trace_model_trace(h->model);
+    for (const trace_event *x = e; x < t->events + t->events_n && x->at_us == e->at_us; x++) {
+        if (x->node_id == e->node_id && x->cause == e->cause && x->kind == SIM_EVENT_APPEND &&
+            is_in_range(h, x->as->append.index, x->as->append.index + x->as->append.n - 1))
+            return true;
+    }
+    return false;
+}
+
+/* A snapshot has only committed entries, so any other is removed by it. */
 static const char *removal_by(const history *h, const trace_event *e)
 {
     const trace_node *node = trace_model_node(h->model, e->node_id);
@@ -39,7 +51,7 @@ static const char *removal_by(const history *h, const trace_event *e)
         return "lost it";
     if (h->is_committed && node->snapshot.index >= h->entry.index)
         return "kept it only in its snapshot";
-    return "removed it, to replace it";
+    return is_replaced_in_step(h, e) ? "removed it, to replace it" : "removed it";
 }
 
 static void follow_log(history *h, const trace_event *e)

@@ -3,8 +3,10 @@
  * In one line, neighboring entries with the same term and brackets form a "run": 10–400@1.
  * A `sim_id` counts from 1, but the model's logs are by position in the header, from 0. */
 #include "tools/wavetank/replay/log_view.h"
+#include "traces/model/event_times.h"
 #include "traces/model/phrases.h"
 #include "traces/model/requests/entry_members.h"
+#include "traces/model/snapshots.h"
 #include "traces/model/written.h"
 #include "traces/text/cells.h"
 
@@ -30,13 +32,24 @@ static int entry_width(uint64_t index, uint64_t term)
     return (int)strlen(trace_entry((sim_entry_id){index, term}).text);
 }
 
+static void put_snapshot(const trace_model *model, sim_id node, sim_text *out)
+{
+    const trace *t = trace_model_trace(model);
+    const sim_entry_id last = trace_model_node(model, node)->snapshot;
+    const trace_event *now = trace_event_numbered(t, trace_model_seq(model));
+    sim_text_format(out, "  snapshot up to %s", trace_entry(last).text);
+    if (now)
+        trace_put_snapshot_members(t, trace_snapshot_event(t, node, last, now), out);
+    sim_text_char(out, '\n');
+}
+
 void log_view_list(const trace_model *model, uint32_t node, sim_text *out)
 {
     const trace_node *server = trace_model_node(model, (sim_id)(node + 1));
     const sim_entry_id snapshot = server->snapshot, last = server->last;
     sim_text_format(out, "Log of %s%s\n", server->name, server->crashed ? ", on its disk" : "");
     if (snapshot.index)
-        sim_text_format(out, "  snapshot up to %s\n", trace_entry(snapshot).text);
+        put_snapshot(model, (sim_id)(node + 1), out);
     if (server->unknown & SIM_STATE_LAST || !last.index) {
         sim_text_put(out, server->unknown & SIM_STATE_LAST ? "  not recorded\n" : "  empty\n");
         return;

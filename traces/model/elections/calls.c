@@ -278,7 +278,9 @@ trace_objection trace_call_objection(const trace *t, const trace_call *call)
     const bool has_entry_of_rival = has_voted && call->voter.last.term == request->head.term;
     if (has_newer_log(t, call) && !has_entry_of_rival)
         return TRACE_OBJECTION_LOG;
-    if (!request->term_unknown && request->head.term < call->voter.term)
+    /* A pre-vote asks for a term that has yet to begin (thesis 9.6). */
+    const uint64_t least_term = call->voter.term + (request->rpc == TRACE_RPC_PRE_VOTE);
+    if (!request->term_unknown && request->head.term < least_term)
         return TRACE_OBJECTION_TERM;
     return has_voted ? TRACE_OBJECTION_VOTE : TRACE_OBJECTION_UNKNOWN;
 }

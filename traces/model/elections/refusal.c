@@ -47,7 +47,7 @@ static bool put_comparison(const trace_model *model, const trace_envelope *reque
         sim_text_format(
             out, "the request had term %" PRIu64 ", but the receiver was in term %" PRIu64,
             request->head.term, receiver->term);
-        return is_append;
+        return is_append || request->rpc == TRACE_RPC_SNAPSHOT;
     }
     if (receiver->unknown & SIM_STATE_LAST || t->imported)
         return false;
