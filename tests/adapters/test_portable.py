@@ -12,9 +12,8 @@ from hosted_library import built_engine
 
 pytestmark = pytest.mark.slow
 
-LEGAL = "A legal difference explains"
+PASSES = "The scenario passes on the built-in Raft"
 BOTH = "the scenario then passes on both engines"
-LINK = 'See "Correct libraries differ" in docs/writing/mistakes.md'
 REFUSED = "cluster 3; elect n1; isolate n1; timeout n2; settle; expect n2 leader"
 PAUSED = "cluster 3; elect n1; pause n1; elect n2; expect n2 leader"
 LATER_TERMS = "cluster 3; elect n1; isolate n1; " + "; ".join(
@@ -81,7 +80,7 @@ def test_the_commands_of_the_readme_pass_on_the_library_that_it_names(t):
 @pytest.mark.parametrize("name", ["etcd", "hashicorp", "craft", "python"])
 def test_the_readme_fails_without_its_heartbeat_on_a_library_too(t, name):
     text = scenarios_of("README.md")[0].replace("  heartbeat n1\n", "")
-    run(t, engine(name), text).expect(1, out="found n3 leader", not_out=LEGAL)
+    run(t, engine(name), text).expect(1, out="found n3 leader", not_out=PASSES)
 
 
 @pytest.mark.parametrize("name", ["hashicorp", "craft"])
@@ -89,7 +88,7 @@ def test_elect_gets_past_a_paused_leader(t, name):
     run(t, engine(name), PAUSED).expect(0)
 
 
-# ---- legal differences
+# ---- a library that guards its leader
 
 
 @pytest.mark.parametrize("name", ["guarding", "hashicorp", "craft"])
@@ -109,20 +108,20 @@ def test_elect_gets_past_a_paused_leader(t, name):
     ],
     ids=["elect", "term", "restart"],
 )
-def test_the_guard_is_named_first_and_an_edit_passes_on_both(t, name, text, edit):
+def test_the_step_comes_first_and_an_edit_passes_on_both(t, name, text, edit):
     library = guarding() if name == "guarding" else engine(name)
     out = run(t, library, text).expect(1, not_out=["unknown reason", "is correct"]).out
-    assert out.splitlines()[1].startswith(LEGAL + " this failure")
+    assert out.splitlines()[1].startswith(PASSES + ". The runs part here")
     assert re.search(f"{re.escape(edit)}.*{BOTH}", out), out
 
 
 @pytest.mark.parametrize(
-    ("ending", "is_legal"), [("settle; expect n2 leader", True), ("expect n2 term 2", False)]
+    ("ending", "has_edit"), [("settle; expect n2 leader", True), ("expect n2 term 2", False)]
 )
-def test_the_guard_is_named_beside_a_constant_pre_vote_but_not_for_it(t, ending, is_legal):
+def test_the_edit_is_found_beside_a_constant_pre_vote_but_not_for_it(t, ending, has_edit):
     library = python("tests/engines/pre_voting_template.py")
     out = run(t, library, f"cluster 3; elect n1; crash n1; timeout n2; {ending}").expect(1).out
-    assert (LEGAL in out, f"with `elect n2` in place of line 4: {BOTH}" in out) == (is_legal,) * 2
+    assert (f"with `elect n2` in place of line 4: {BOTH}" in out) == has_edit
 
 
 def test_an_edit_is_found_if_only_the_leader_itself_refuses(t):
@@ -139,19 +138,19 @@ def test_the_reason_names_the_declaration_also_in_a_stored_trace(t):
 
 @pytest.mark.parametrize("options", [["--seeds", "1..3"], ["--keep-going"], ["--verbose"]])
 def test_it_is_named_in_every_kind_of_run_and_in_junit(t, options):
-    run(t, guarding(), REFUSED, "--junit", "x.xml", *options).expect(1, out=[LEGAL, BOTH])
-    assert LEGAL in t.read("x.xml")
+    run(t, guarding(), REFUSED, "--junit", "x.xml", *options).expect(1, out=[PASSES, BOTH])
+    assert PASSES in t.read("x.xml")
 
 
 def test_of_several_failures_only_the_first_is_explained(t):
     result = run(t, guarding(), REFUSED + "; expect n2 term 7", "--keep-going")
-    result.expect(1, not_out=LEGAL)  # the built-in Raft fails too
+    result.expect(1, not_out=PASSES)  # the built-in Raft fails too
     result = run(t, guarding(), REFUSED + "; expect n3 follows n2", "--keep-going")
-    result.expect(1, out=LEGAL + " the first failure, in line 6")
+    result.expect(1, out=[PASSES, "line 5: n3 receives n2's RequestVote"])
 
 
 def test_a_line_that_names_the_engine_does_not_hide_the_difference(t):
-    run(t, guarding(), "engine guarding; " + REFUSED).expect(1, out=[LEGAL, BOTH])
+    run(t, guarding(), "engine guarding; " + REFUSED).expect(1, out=[PASSES, BOTH])
 
 
 @pytest.mark.parametrize(
@@ -166,23 +165,21 @@ def test_a_line_that_names_the_engine_does_not_hide_the_difference(t):
     ],
     ids=["undeclared", "fails_on_the_core", "bug_at_elect", "bug_in_time", "other_value", "crash"],
 )
-def test_no_other_failure_is_called_legal(t, variant, text):
-    run(t, guarding(variant), text).expect(1, not_out=[LEGAL, BOTH])
+def test_no_other_failure_gets_such_an_edit(t, variant, text):
+    run(t, guarding(variant), text).expect(1, not_out=["legal", BOTH])
 
 
 @pytest.mark.parametrize("variant", ["plain", "never_votes_again"])
 def test_a_report_costs_at_most_five_more_runs_of_the_library(t, variant):
     text = REFUSED.replace("elect n1", "elect n1; await n1 leader within 1s")
     documented = "name=hashicorp", "version=1.7.3"
-    run(t, guarding(variant, *documented, f"count={t.path('with')}"), text).expect(1, out=LEGAL)
+    run(t, guarding(variant, *documented, f"count={t.path('with')}"), text).expect(1, out=PASSES)
     run(t, guarding(variant, "undeclared", f"count={t.path('without')}"), text).expect(1)
     assert 0 < len(t.read("with")) - len(t.read("without")) <= 5
 
 
 def test_an_edit_that_only_the_library_fails_is_not_offered(t):
-    run(t, guarding("never_votes_again"), REFUSED).expect(
-        1, out=[LEGAL, "This engine still fails with `elect n2` in place of line 4"], not_out=BOTH
-    )
+    run(t, guarding("never_votes_again"), REFUSED).expect(1, out=PASSES, not_out=BOTH)
 
 
 @pytest.mark.parametrize(
@@ -193,8 +190,8 @@ def test_an_edit_that_only_the_library_fails_is_not_offered(t):
         ("craft", "cluster 1; campaign n1"),
     ],
 )
-def test_other_differences_get_a_pointer_and_no_claim(t, name, text):
-    run(t, engine(name), text).expect(1, out=["the engines differ", LINK], not_out="legal")
+def test_no_difference_is_called_legal(t, name, text):
+    run(t, engine(name), text).expect(1, out=PASSES, not_out=["legal", "engines differ"])
 
 
 def test_the_reason_says_that_a_promotion_counts_only_when_it_is_applied(t):

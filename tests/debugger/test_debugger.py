@@ -387,7 +387,7 @@ def test_the_causes_of_a_failure_open_at_the_failure(t):
     needs_bugs(t)
     screen = Screen(t, 12, 60, "replay", "--step", traced(t, BUGGY))
     screen.wait_for("h help")
-    page = without_ansi(screen.press(":why\r", "q goes back").split("\x1b[H")[-1])
+    page = without_ansi(screen.press("f:why\r", "q goes back").split("\x1b[H")[-1])
     last, total = re.search(r"line (\d+) of (\d+)", page).groups()
     assert "VIOLATION" in page and int(last) > 11 and last == total, page
     os.write(screen.fd, b"qq")

@@ -107,7 +107,7 @@ def test_the_faults_are_marked_in_the_script_and_stay_in_the_diagram(t, size):
 @pytest.mark.parametrize("size", SIZES)
 def test_the_facts_of_a_violation_are_marked(t, size):
     needs_bugs(t)
-    frame = shown(t, FORGOTTEN_VOTE, size)
+    frame = shown(t, FORGOTTEN_VOTE, size, "f")
     assert re.search(r"1!E\d+ .*●─+>.*RequestVote", frame), frame
     assert "! n3 grants its vote to n1 in term 1, and its disk" in frame
     assert re.search(r"2 E\d+ .*●─+>.*RequestVote", frame), frame
@@ -117,7 +117,9 @@ def test_the_facts_of_a_violation_are_marked(t, size):
 def test_the_guilty_step_is_marked_and_stays_in_view(t, size):
     needs_bugs(t)
     text = "cluster 3\nbug vote_by_length\nelect n1\ntimeout n2\nsettle only n2 n3\ndrop all\n"
-    frame = shown(t, text + 'propose n1 "add 1"\n' * 2 + "settle\ntimeout n1\nsettle\n", size)
+    text += 'propose n1 "add 1"\n' * 2 + "settle\ntimeout n1\nsettle\n"
+    assert re.search(r">!E\d+ .*RequestVote T3 last 3@1; n2", shown(t, text, size))
+    frame = shown(t, text, size, "f")
     assert re.search(r"! E\d+ .*RequestVote T3 last 3@1; n2", frame), frame
 
 
@@ -125,7 +127,7 @@ def test_the_guilty_step_is_marked_and_stays_in_view(t, size):
 def test_so_is_that_of_a_failed_wait(t, engine):
     path = t.write("a.scenario", "cluster 2\nawait n1 follows leader within 3s\n")
     t.wavetank("run", "--engine", engine, path, env={"MISTAKE": "quorum_elects"}).expect(1)
-    frame = last_frame(t, SIZES[0], "", "out/json/a.trace.jsonl")
+    frame = last_frame(t, SIZES[0], "f", "out/json/a.trace.jsonl")
     assert re.search(r"\n! E\d+ .* granted T1\b", frame), frame
 
 

@@ -118,7 +118,7 @@ def find_scenario(t: Case, row: Row, form: str, arguments: list[str]) -> tuple[s
 
 def check_reruns(t: Case, text: str, report: str, arguments: list[str]) -> None:
     for change in changes_in(report):
-        if not change.startswith(("on the built-in Raft", "with no planted bug")):
+        if not change.startswith("with no planted bug"):
             files = Files.of({"changed.scenario": text})
             files.apply(change)
             path = t.write(files.main, files.texts()[files.main])

@@ -11,7 +11,7 @@ from waiting_claims import checker
 
 pytestmark = pytest.mark.slow
 
-POINTER = "Correct libraries differ"
+PASSES = "The scenario passes on the built-in Raft"
 SUSPICION = "suspect the library or its adapter"
 NO_VOTER = "no progress: no voter is left"
 BOTH_REMOVED = "cluster 2; elect n1; remove n2; settle; remove n1"
@@ -34,20 +34,20 @@ def write(t, text, name="x.scenario"):
     return t.write(name, text.replace("; ", "\n") + "\n")
 
 
-def test_a_guilty_step_is_no_legal_difference(t):
+def test_a_guilty_step_makes_the_library_suspect(t):
     text = 'cluster 3; elect n3; isolate n3; propose n3 "add 1"; propose n3 "add 1"; elect n1; '
     text += "crash n1; heal; await n2 leader within 3s"
     result = t.wavetank("run", *engine("by_length"), write(t, text))
-    result.expect(1, out=["! n3 refuses n2", SUSPICION], not_out=POINTER)
+    result.expect(1, out=["! n3 refuses n2", PASSES, SUSPICION])
 
 
-def test_a_finding_is_no_legal_difference_but_the_same_lines_may_be_one(t):
+def test_a_finding_makes_the_library_suspect_but_the_same_lines_do_not(t):
     lines = BOTH_REMOVED.replace("elect", "tolerant; elect")  # the built-in Raft refuses the last
     path = write(t, f"{lines}; {CATCH_UP}")
-    t.wavetank("run", *engine("last_voter"), path).expect(1, out=POINTER, not_out=SUSPICION)
+    t.wavetank("run", *engine("last_voter"), path).expect(1, out=PASSES, not_out=SUSPICION)
     t.wavetank("shrink", *engine("last_voter"), path).expect(1)
     result = t.wavetank("run", *engine("last_voter"), "found/x-shrunk.scenario")
-    result.expect(1, out=SUSPICION, not_out=POINTER)
+    result.expect(1, out=SUSPICION)
 
 
 @pytest.mark.parametrize(

@@ -110,8 +110,8 @@ def test_a_library_that_is_slower_than_the_core_is_not_stuck(t):
     script += 'await n1 state "20" within 500ms'
     text = report(t, script, engine="hashicorp")
     check_reason(text, 15, "but the receiver had 12@1 there")
-    longer, core = changes_in(text)
-    assert "the engines differ" in core
+    (longer,) = changes_in(text)
+    assert "The scenario passes on the built-in Raft" in text
     assert re.search(r"within 1.5s` in place of line 16: it holds after \d+ms", longer)
 
 

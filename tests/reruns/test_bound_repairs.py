@@ -177,24 +177,25 @@ def test_a_repair_must_not_break_an_earlier_line_with_other_seeds(t: Case) -> No
 
 @needs_etcd
 @pytest.mark.slow
-def test_a_mode_that_causes_the_failure_is_named_before_the_engine(t: Case) -> None:
+def test_a_mode_that_causes_the_failure_is_named(t: Case) -> None:
     start = 'cluster 3; option modes "forwarding"; elect n1'
     forwarded = f'{start}; propose n2 "add 1" as w; settle; expect w refused'
-    core = 'on the built-in Raft, where the modes "forwarding" must go too'
     without = 'without line 2: option modes "forwarding"'
-    assert changes(t, forwarded, "--engine", ETCD) == [without, core]
+    assert changes(t, forwarded, "--engine", ETCD) == [without]
     removed = f"{start}; remove n1; settle; expect n1 not leader"  # it stays in any usual mode
-    assert changes(t, removed, "--engine", ETCD) == [core]
+    t.wavetank("run", "--engine", ETCD, t.write("x.scenario", removed.replace("; ", "\n"))).expect(
+        1, out='passes on the built-in Raft, without the modes "forwarding"', not_out="make it hold"
+    )
 
 
 @needs_etcd
 @pytest.mark.slow
 @pytest.mark.parametrize("check", ["expect outage at most 500ms", "expect n3 applied at least 9"])
-def test_the_engines_differ_only_on_the_same_file(t: Case, check: str) -> None:
+def test_a_mode_does_not_keep_a_library_from_getting_edits(t: Case, check: str) -> None:
     script = 'cluster 3; option modes "forwarding"; option pre_vote on; option check_quorum on; '
     script += f"elect n1; {SHOP} to n3; advance 300ms; isolate n3; advance 1s; {check}"
     found = changes(t, script, "--engine", ETCD)
-    assert found and not [change for change in found if "engines differ" in change]
+    assert found
     assert "outage" not in check or found[0] == f"with `{SHOP}` in place of line 6"
 
 

@@ -113,9 +113,9 @@ def test_the_engines_do_not_differ_if_the_core_is_only_lucky(t: Case) -> None:
 def test_no_edit_hides_the_bug_of_a_library(t: Case) -> None:
     engine = python_library(t, "mine", WAITS_FOR_ALL)
     for text in ONE_IS_MISSING, "engine mine\n" + ONE_IS_MISSING:
-        assert changes(t, text, *engine) == [
-            "on the built-in Raft, in place of this engine: the engines differ"
-        ]
+        t.wavetank("run", *engine, t.write("x.scenario", text)).expect(
+            1, out="The scenario passes on the built-in Raft", not_out="What would make it hold"
+        )
 
 
 @pytest.mark.usefixtures("planted_bugs")

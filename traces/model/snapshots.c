@@ -16,7 +16,8 @@ const trace_event *trace_snapshot_event(const trace *t, sim_id node, sim_entry_i
 {
     for (uint64_t seq = e->seq; seq > 0; seq--) {
         const trace_event *x = &t->events[seq - 1];
-        if (x->node_id == node && is_new_snapshot(x) && sim_same_entry(x->as->snapshot.last, last))
+        if (x->node_id == node && is_new_snapshot(x) &&
+            sim_same_entry(x->as->snapshot.last, last))
             return x;
     }
     return NULL;

@@ -34,7 +34,8 @@ void parting_side_close(parting_side *side);
 /* The limit that includes all of this phase. */
 uint64_t parting_end_of(const parting_side *side, uint32_t phase);
 
-static inline const trace_event *parting_input_of(const parting_side *side, const trace_event *e)
+static inline const trace_event *parting_input_of(const parting_side *side,
+                                                  const trace_event *e)
 {
     return &side->t->events[side->step[e->seq] - 1];
 }
@@ -85,8 +86,9 @@ typedef struct parting_limits {
 
 typedef struct parting_comparison {
     parting_side sides[PARTING_SIDES];
-    size_t requests_n;   /* so many of the first requests are the same on both sides */
-    uint32_t facts_left; /* whose history may still be read, which takes a pass over both runs */
+    size_t requests_n; /* so many of the first requests are the same on both sides */
+    uint32_t
+        facts_left; /* whose history may still be read, which takes a pass over both runs */
 } parting_comparison;
 
 typedef struct parting_step { /* all zero: none was found */
@@ -98,7 +100,8 @@ typedef struct parting_step { /* all zero: none was found */
 
 bool parting_differs(const parting_comparison *c, parting_fact fact, parting_limits limits);
 /* For a fact that has two values at the limits. */
-parting_step parting_why_differs(parting_comparison *c, parting_fact fact, parting_limits limits);
+parting_step parting_why_differs(parting_comparison *c, parting_fact fact,
+                                 parting_limits limits);
 /* For an event that only the side `owner` has before the limits. */
 parting_step parting_why_missing(parting_comparison *c, int owner, const trace_event *effect,
                                  parting_fact fact, parting_limits limits);

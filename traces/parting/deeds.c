@@ -32,6 +32,11 @@ typedef struct reader {
     return sim_arena_keep(arena, &text);
 }
 
+static const char *article_of(const char *word)
+{
+    return strchr("AEIOUaeiou", *word) ? "an" : "a";
+}
+
 const char *parting_message_name(const trace_event *e, sim_arena *arena)
 {
     const trace_envelope *m = trace_envelope_of(e);
@@ -66,11 +71,14 @@ static void add(reader *r, const trace_event *e, parting_deed deed)
 
 static bool answers_input(const reader *r, const trace_envelope *m)
 {
-    if (r->input->kind != SIM_EVENT_DELIVER || !m->reply || m->answer == TRACE_UNSAID ||
-        m->rpc == TRACE_RPC_SNAPSHOT) /* its `done no` is no refusal */
+    if (r->input->kind != SIM_EVENT_DELIVER || !m->reply)
         return false;
     const trace_envelope *asked = trace_envelope_of(r->input);
-    return !asked->reply && asked->head.from == m->head.to && asked->rpc == m->rpc;
+    if (asked->reply || asked->head.from != m->head.to)
+        return false;
+    if (asked->rpc == TRACE_RPC_SNAPSHOT) /* some libraries answer it as they answer entries */
+        return trace_is_replication(m);
+    return asked->rpc && asked->rpc == m->rpc && m->answer != TRACE_UNSAID;
 }
 
 static void add_reply(reader *r, const trace_event *e)
@@ -78,6 +86,8 @@ static void add_reply(reader *r, const trace_event *e)
     const trace_envelope *m = trace_envelope_of(e);
     const char *yes = m->rpc == TRACE_RPC_APPEND ? "accepts it" : "grants it";
     const char *key = m->answer == TRACE_NO ? "refuses it" : yes;
+    if (trace_envelope_of(r->input)->rpc == TRACE_RPC_SNAPSHOT) /* `done no` is no refusal */
+        key = "replies";
     const char *why = e->as->message.why;
     add(r, e,
         (parting_deed){.key = key,
@@ -101,9 +111,8 @@ static void add_send(reader *r, const trace_event *e)
     const parting_fact_kind fact = r->step->fact.kind;
     if (f.has_commit && !m->reply && (fact == PARTING_COMMITS || fact == PARTING_APPLIES))
         name = format(r->arena, "%s with commit index %" PRIu64, name, f.commit);
-    const char *article = strchr("AEIOUaeiou", *name) ? "an" : "a";
     add(r, e,
-        (parting_deed){.words = format(r->arena, "sends %s %s to", article, name),
+        (parting_deed){.words = format(r->arena, "sends %s %s to", article_of(name), name),
                        .omission = format(r->arena, "sends no %s to", name),
                        .nodes = sim_one(m->head.to)});
 }
@@ -123,7 +132,8 @@ static void add_role(reader *r, const trace_event *e)
     const char *omission = r->input->node_id
                                ? format(r->arena, "stays %s", role_words[e->as->role.from])
                                : format(r->arena, "does not become %s", role);
-    add(r, e, (parting_deed){.words = format(r->arena, "becomes %s", role), .omission = omission});
+    add(r, e,
+        (parting_deed){.words = format(r->arena, "becomes %s", role), .omission = omission});
 }
 
 /* The number counts only if the fact is about it.  Otherwise it may have differed all along. */
@@ -132,7 +142,8 @@ static void add_number(reader *r, const trace_event *e, parting_fact_kind about,
 {
     const char *words = format(r->arena, "%s %" PRIu64, phrase, number);
     const bool counts = r->step->fact.kind == about && !r->step->fact.request;
-    add(r, e, (parting_deed){.key = counts ? words : phrase, .words = words, .omission = omission});
+    add(r, e,
+        (parting_deed){.key = counts ? words : phrase, .words = words, .omission = omission});
 }
 
 static void add_answer(reader *r, const trace_event *e)
@@ -189,7 +200,8 @@ static void add_leader(reader *r, const trace_event *e)
     if (r->step->fact.kind != PARTING_LEADER || !(e->delta->changed & SIM_STATE_LEADER))
         return;
     if (!e->delta->leader) {
-        add(r, e, (parting_deed){.words = "forgets its leader", .omission = "forgets no leader"});
+        add(r, e,
+            (parting_deed){.words = "forgets its leader", .omission = "forgets no leader"});
         return;
     }
     const char *leader = r->t->names[e->delta->leader];
@@ -211,15 +223,17 @@ static void add_change(reader *r, const trace_event *e)
             (parting_deed){.words = format(r->arena, "votes for %s", name),
                            .omission = format(r->arena, "does not vote for %s", name)});
     } else if (e->kind == SIM_EVENT_APPEND) {
-        add_number(r, e, PARTING_HAS, "appends up to index", as->append.index + as->append.n - 1,
-                   "appends nothing");
+        add_number(r, e, PARTING_HAS, "appends up to index",
+                   as->append.index + as->append.n - 1, "appends nothing");
     } else if (e->kind == SIM_EVENT_TRUNCATE) {
         add_number(r, e, PARTING_HAS, "removes its entries from index", as->truncate.index,
                    "removes nothing");
     } else if (e->kind == SIM_EVENT_COMMIT) {
-        add_number(r, e, PARTING_COMMITS, "commits up to index", as->range.to, "commits nothing");
+        add_number(r, e, PARTING_COMMITS, "commits up to index", as->range.to,
+                   "commits nothing");
     } else if (e->kind == SIM_EVENT_APPLY && r->step->fact.kind == PARTING_APPLIES) {
-        add_number(r, e, PARTING_APPLIES, "applies up to index", as->apply.to, "applies nothing");
+        add_number(r, e, PARTING_APPLIES, "applies up to index", as->apply.to,
+                   "applies nothing");
     } else if (e->kind == SIM_EVENT_CONFIG) {
         add(r, e,
             (parting_deed){.words = format(r->arena, "adopts the members %s", as->config.text),
@@ -269,9 +283,10 @@ static void add_timers(reader *r)
             continue;
         const char *timer = sim_timer_name(e->as->timer.timer);
         add(r, e,
-            (parting_deed){.words = format(r->arena, "needs the %s timer of", timer),
-                           .omission = format(r->arena, "does not need the %s timer of", timer),
-                           .nodes = sim_one(e->node_id)});
+            (parting_deed){
+                .words = format(r->arena, "needs %s %s timeout at", article_of(timer), timer),
+                .omission = format(r->arena, "needs no %s timeout at", timer),
+                .nodes = sim_one(e->node_id)});
     }
 }
 

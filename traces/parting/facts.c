@@ -34,7 +34,8 @@ static uint64_t answer_before(const parting_side *side, parting_fact fact, uint6
     const trace_event *outcome = record_of(side, fact)->outcome;
     if (!outcome || outcome->seq >= limit)
         return 0;
-    return sim_hash_mix(sim_hash_string(trace_answer_words(outcome)), outcome->as->request.status);
+    return sim_hash_mix(sim_hash_string(trace_answer_words(outcome)),
+                        outcome->as->request.status);
 }
 
 uint64_t parting_value(const parting_side *side, parting_fact fact, uint64_t limit)

@@ -7,13 +7,14 @@
 #include "traces/model/node_states.h"
 #include "traces/model/typed_words.h"
 #include "traces/parting/comparison.h"
+#include "traces/text/library_text.h"
 
 enum { FACTS_MAX = 16 };
 
 typedef struct goal {
     parting_comparison *c;
     const trace *t;          /* the library's */
-    const trace_event *line; /* the failed expectation, or the failed command */
+    const trace_event *line; /* the failed expectation or command, or its request's refusal */
     parting_limits limits;
 } goal;
 
@@ -74,7 +75,8 @@ static parting_fact try_nodes(const goal *g, parting_fact fact, sim_set nodes)
 
 static uint64_t index_of(const goal *g, int side, parting_fact_kind kind, sim_id id)
 {
-    const trace_node node = trace_node_after(g->c->sides[side].model, id, g->limits.of[side] - 1);
+    const trace_node node =
+        trace_node_after(g->c->sides[side].model, id, g->limits.of[side] - 1);
     if (kind == PARTING_HAS)
         return node.last.index;
     return kind == PARTING_COMMITS ? node.commit : node.applied;
@@ -109,15 +111,15 @@ static parting_fact try_request(const goal *g, parting_fact_kind kind, const cha
 
 /* The fact behind each condition on a node.  The others have none. */
 static const parting_fact_kind facts[TRACE_SUBJECT_COUNT] = {
-    [TRACE_SUBJECT_FOLLOWER] = PARTING_ROLE,    [TRACE_SUBJECT_PRE_CANDIDATE] = PARTING_ROLE,
-    [TRACE_SUBJECT_CANDIDATE] = PARTING_ROLE,   [TRACE_SUBJECT_LEADER] = PARTING_ROLE,
-    [TRACE_SUBJECT_LEARNER] = PARTING_ROLE,     [TRACE_SUBJECT_TERM] = PARTING_TERM,
-    [TRACE_SUBJECT_VOTE] = PARTING_VOTE,        [TRACE_SUBJECT_FOLLOWS] = PARTING_LEADER,
-    [TRACE_SUBJECT_CONFIG] = PARTING_MEMBERS,   [TRACE_SUBJECT_LEARNERS] = PARTING_MEMBERS,
+    [TRACE_SUBJECT_FOLLOWER] = PARTING_ROLE,     [TRACE_SUBJECT_PRE_CANDIDATE] = PARTING_ROLE,
+    [TRACE_SUBJECT_CANDIDATE] = PARTING_ROLE,    [TRACE_SUBJECT_LEADER] = PARTING_ROLE,
+    [TRACE_SUBJECT_LEARNER] = PARTING_ROLE,      [TRACE_SUBJECT_TERM] = PARTING_TERM,
+    [TRACE_SUBJECT_VOTE] = PARTING_VOTE,         [TRACE_SUBJECT_FOLLOWS] = PARTING_LEADER,
+    [TRACE_SUBJECT_CONFIG] = PARTING_MEMBERS,    [TRACE_SUBJECT_LEARNERS] = PARTING_MEMBERS,
     [TRACE_SUBJECT_SNAPSHOT] = PARTING_SNAPSHOT, [TRACE_SUBJECT_LAST] = PARTING_HAS,
-    [TRACE_SUBJECT_LOG] = PARTING_HAS,          [TRACE_SUBJECT_LOGS] = PARTING_HAS,
-    [TRACE_SUBJECT_DURABLE] = PARTING_HAS,      [TRACE_SUBJECT_COMMIT] = PARTING_COMMITS,
-    [TRACE_SUBJECT_APPLIED] = PARTING_APPLIES,  [TRACE_SUBJECT_STATE] = PARTING_APPLIES,
+    [TRACE_SUBJECT_LOG] = PARTING_HAS,           [TRACE_SUBJECT_LOGS] = PARTING_HAS,
+    [TRACE_SUBJECT_DURABLE] = PARTING_HAS,       [TRACE_SUBJECT_COMMIT] = PARTING_COMMITS,
+    [TRACE_SUBJECT_APPLIED] = PARTING_APPLIES,   [TRACE_SUBJECT_STATE] = PARTING_APPLIES,
 };
 
 static parting_fact fact_of(const goal *g, const trace_part *part)
@@ -205,8 +207,29 @@ static parting_step follow_command(const goal *g)
 
 /* ---- the failed line ---- */
 
+static parting_step follow_refusal(const goal *g)
+{
+    const event_list *requests = &g->c->sides[PARTING_LIBRARY].requests;
+    const parting_fact fact = {PARTING_ANSWER, .request = events_up_to(requests, g->line)};
+    if (fact.request > g->c->requests_n || !parting_differs(g->c, fact, g->limits))
+        return (parting_step){0};
+    return parting_why_differs(g->c, fact, g->limits);
+}
+
+/* NULL if the run has gone on from that line, as it does from one that has had no effect. */
+static const trace_event *find_failed_line(const trace *t)
+{
+    const uint64_t seq = t->first_failure ? t->first_failure : trace_failing_step(t);
+    if (seq)
+        return &t->events[seq - 1];
+    const trace_event *command = trace_last_command(t);
+    return command && trace_failure_at_line(t, command->line) ? command : NULL;
+}
+
 static parting_step follow_line(const goal *g, sim_arena *arena)
 {
+    if (g->line->kind == SIM_EVENT_RESPONSE)
+        return follow_refusal(g);
     trace_parts parts;
     trace_parts_of(g->t, g->line, arena, &parts);
     for (uint32_t i = 0; i < parts.n; i++) {
@@ -221,16 +244,17 @@ parting_step parting_find(parting_comparison *c)
 {
     const parting_side *library = &c->sides[PARTING_LIBRARY];
     const trace *t = library->t;
-    const trace_event *line =
-        t->first_failure ? &t->events[t->first_failure - 1] : trace_last_command(t);
+    const trace_event *line = find_failed_line(t);
     if (!line || line->kind == SIM_EVENT_VIOLATION ||
         !has_same_commands(c, library->phase[line->seq]))
         return (parting_step){0};
     c->requests_n = count_shared_requests(c);
     c->facts_left = FACTS_MAX;
     goal g = {.c = c, .t = t, .line = line};
-    g.limits.of[PARTING_CORE] = parting_end_of(&c->sides[PARTING_CORE], library->phase[line->seq]);
-    g.limits.of[PARTING_LIBRARY] = t->first_failure ? line->seq : t->events_n + 1;
+    g.limits.of[PARTING_CORE] =
+        parting_end_of(&c->sides[PARTING_CORE], library->phase[line->seq]);
+    g.limits.of[PARTING_LIBRARY] =
+        line->kind == SIM_EVENT_COMMAND ? t->events_n + 1 : line->seq + 1;
     sim_arena arena = {0};
     const parting_step step = follow_line(&g, &arena);
     sim_arena_free(&arena);

@@ -2,6 +2,7 @@
  *
  * Each side gets the deeds that only it has done.  A side without any gets the omission of the
  * other's: "commits up to index 2" stands beside "commits nothing". */
+#include "traces/causes/dependencies.h"
 #include "traces/model/node_states.h"
 #include "traces/model/phrases.h"
 #include "traces/parting/comparison.h"
@@ -174,18 +175,34 @@ static void put_skipped_time(const parting_side *side, const trace_event *input,
         if (trace_verb(e) != SIM_VERB_TIMEOUT || e[1].kind != SIM_EVENT_TIMER ||
             e[1].node_id == input->node_id || e[1].at_us == e->at_us)
             continue;
-        sim_text_format(out, "  Line %" PRIu32 " has skipped %s, and %s has had no acknowledgment since.\n",
-                        e->line, trace_duration(e[1].at_us - e->at_us).text, input->node);
+        sim_text_format(
+            out, "  Line %" PRIu32 " has skipped %s, and %s has had no acknowledgment since.\n",
+            e->line, trace_duration(e[1].at_us - e->at_us).text, input->node);
         return;
     }
 }
 
 /* ---- the whole ---- */
 
-static void put_library_output(const parting_side *side, const trace_event *input, sim_text *out)
+/* Whether the report below has the library's lines of this step (traces/text/library_text.h).
+ */
+static bool is_in_report(const parting_side *side, const trace_event *input)
 {
-    const uint64_t shown = trace_failing_step(side->t); /* the report has its lines already */
-    if (shown && side->step[shown] == input->seq)
+    trace_dependencies d;
+    trace_dependencies_find(side->t, &d);
+    const bool blames = d.blames;
+    const bool is_marked = blames && trace_mark_of(&d, d.step[input->seq]);
+    trace_dependencies_free(&d);
+    if (blames)
+        return is_marked;
+    const uint64_t failing = trace_failing_step(side->t);
+    return failing && side->step[failing] == input->seq;
+}
+
+static void put_library_output(const parting_side *side, const trace_event *input,
+                               sim_text *out)
+{
+    if (is_in_report(side, input))
         return;
     sim_text lines = sim_text_of("");
     for (const trace_event *e = input; e; e = parting_next(side, e))

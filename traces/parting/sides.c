@@ -48,7 +48,8 @@ void parting_side_open(parting_side *out, const trace *t)
     for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
         if (e->kind == SIM_EVENT_COMMAND)
             event_list_add(&out->commands, e);
-        if (e->kind == SIM_EVENT_REQUEST && request_record_of(out->model, e)->first_attempt == e)
+        if (e->kind == SIM_EVENT_REQUEST &&
+            request_record_of(out->model, e)->first_attempt == e)
             event_list_add(&out->requests, e);
         out->phase[e->seq] = (uint32_t)out->commands.n;
         out->step[e->seq] = find_step(out, e);

@@ -44,9 +44,22 @@ static parting_limits limits_at(const walk *w, const trace_event *own, const tra
     return limits;
 }
 
-static bool is_commanded(const trace *t, const trace_event *e)
+/* The cause of a timer that fires by itself can be a command too: the one that has set it. */
+static bool is_fired_by_command(const parting_side *side, const trace_event *timer)
 {
-    return e->cause && t->events[e->cause - 1].kind == SIM_EVENT_COMMAND;
+    const trace_event *cause = trace_event_numbered(side->t, timer->cause);
+    return cause && cause->kind == SIM_EVENT_COMMAND && !trace_lets_time_flow(cause) &&
+           side->phase[cause->seq] == side->phase[timer->seq];
+}
+
+/* The first event of this kind in the step, or NULL. */
+static const trace_event *find_in_step(const parting_side *side, const trace_event *input,
+                                       sim_event_kind kind)
+{
+    const trace_event *e = input;
+    while (e && e->kind != kind)
+        e = parting_next(side, e);
+    return e;
 }
 
 /* ---- the same input on the other side ---- */
@@ -99,12 +112,13 @@ static bool is_more_similar(const counterpart *a, const counterpart *b)
 static void add_counterpart(const walk *w, const trace_event *input, const trace_event *e,
                             counterparts *found)
 {
-    const counterpart new = {
-        .input = e,
-        .has_other_load = e->kind == SIM_EVENT_DELIVER &&
-                          !trace_event_fields(e).entries_n != !trace_event_fields(input).entries_n,
-        .phases = gap(w->own->phase[input->seq], w->other->phase[e->seq]),
-        .us = gap(us_into_phase(w->own, input), us_into_phase(w->other, e))};
+    const counterpart new = {.input = e,
+                             .has_other_load = e->kind == SIM_EVENT_DELIVER &&
+                                               !trace_event_fields(e).entries_n !=
+                                                   !trace_event_fields(input).entries_n,
+                             .phases = gap(w->own->phase[input->seq], w->other->phase[e->seq]),
+                             .us =
+                                 gap(us_into_phase(w->own, input), us_into_phase(w->other, e))};
     uint32_t at = found->n;
     for (; at && is_more_similar(&new, &found->at[at - 1]); at--)
         found->at[at] = found->at[at - 1];
@@ -169,7 +183,8 @@ static difference compare(const walk *w, parting_fact fact, parting_limits limit
 /* Whether the message's term is below that of its receiver (-1), equal (0) or above (1). */
 static int relative_term(const parting_side *side, const trace_event *delivery)
 {
-    const uint64_t own = trace_node_after(side->model, delivery->node_id, delivery->seq - 1).term;
+    const uint64_t own =
+        trace_node_after(side->model, delivery->node_id, delivery->seq - 1).term;
     const uint64_t sent = trace_envelope_of(delivery)->head.term;
     return (sent > own) - (sent < own);
 }
@@ -194,7 +209,8 @@ static difference compare_for_message(const walk *w, const trace_event *own,
         limits_at(w, trace_send_of(w->own->t, own), trace_send_of(w->other->t, other));
     const int relation = relative_term(w->own, own);
     if (w->fact.kind == PARTING_TERM || relation != relative_term(w->other, other)) {
-        const difference of_receiver = compare(w, (parting_fact){PARTING_TERM, .node = m->head.to}, now);
+        const difference of_receiver =
+            compare(w, (parting_fact){PARTING_TERM, .node = m->head.to}, now);
         if (of_receiver.fact.kind)
             return of_receiver;
         return compare(w, (parting_fact){PARTING_TERM, .node = m->head.from}, sent);
@@ -208,6 +224,14 @@ static difference compare_for_message(const walk *w, const trace_event *own,
     return of_voter.fact.kind ? of_voter : compare_logs(w, m->head.from, sent);
 }
 
+static bool counts_quorum(const parting_side *side, const trace_event *input)
+{
+    uint32_t supporters = 0;
+    for (const trace_event *e = input; e && !supporters; e = parting_next(side, e))
+        (void)trace_causes(e, &supporters);
+    return supporters > 0;
+}
+
 /* A fact on which the step may depend, and that has had two values before it. */
 static difference find_earlier_difference(const walk *w, const trace_event *own,
                                           const trace_event *other)
@@ -219,6 +243,11 @@ static difference find_earlier_difference(const walk *w, const trace_event *own,
     const parting_fact role = {PARTING_ROLE, .node = node};
     if (parting_differs(w->c, role, now))
         return (difference){role, now};
+
+    const parting_fact members = {PARTING_MEMBERS, .node = node};
+    if (counts_quorum(w->own, own) && !counts_quorum(w->other, other) &&
+        parting_differs(w->c, members, now))
+        return (difference){members, now};
 
     const parting_fact has = {PARTING_HAS, node, w->fact.request, w->fact.index};
     const bool is_about_entry = has.request || has.index;
@@ -244,20 +273,40 @@ static parting_step step_of(const walk *w, const trace_event *effect, const trac
     return step;
 }
 
+/* Replies are told apart only by the fact's entry.  Without one, a leader that acts on a commit
+ * can be compared only with a step that commits too. */
+static bool is_comparable(const walk *w, const trace_event *effect, const trace_event *own,
+                          const trace_event *other)
+{
+    if (own->kind != SIM_EVENT_DELIVER || !trace_envelope_of(own)->reply || w->fact.request ||
+        w->fact.index || other->as->message.ignored)
+        return true;
+    const trace_event *commit = find_in_step(w->own, own, SIM_EVENT_COMMIT);
+    return !commit || commit > effect || find_in_step(w->other, other, SIM_EVENT_COMMIT);
+}
+
 /* Both sides have the input.  Either they part here, or the node's state has differed. */
 static parting_step end_at(const walk *w, const trace_event *effect, const trace_event *input,
                            const counterparts *others)
 {
-    for (uint32_t i = 0; i < others->n; i++)
-        if (!find_earlier_difference(w, input, others->at[i].input).fact.kind)
-            return step_of(w, effect, input, others->at[i].input);
-    const difference earlier = find_earlier_difference(w, input, others->at[0].input);
-    return parting_why_differs(w->c, earlier.fact, earlier.limits);
+    difference first = {0};
+    for (const counterpart *other = others->at; other < others->at + others->n; other++) {
+        if (!is_comparable(w, effect, input, other->input))
+            continue;
+        const difference earlier = find_earlier_difference(w, input, other->input);
+        if (!earlier.fact.kind)
+            return step_of(w, effect, input, other->input);
+        if (!first.fact.kind)
+            first = earlier;
+    }
+    if (!first.fact.kind)
+        return (parting_step){0};
+    return parting_why_differs(w->c, first.fact, first.limits);
 }
 
-/* A timer has fired by itself on only one side.  That is chance, unless its node has ignored
- * the last message, and has heeded it on the other side. */
-static parting_step end_at_timer(const walk *w, const trace_event *timer)
+/* A node that changes its role at a timer acts on a silence.  This finds the step if it has
+ * ignored its last message, which it has heeded on the other side. */
+static parting_step find_ignored_message(const walk *w, const trace_event *timer)
 {
     const trace_event *heard = timer;
     while (heard->kind != SIM_EVENT_COMMAND && heard->seq > 1 &&
@@ -296,22 +345,28 @@ parting_step parting_why_missing(parting_comparison *c, int owner, const trace_e
 {
     const walk w = {c, owner, &c->sides[owner], &c->sides[!owner], fact, limits.of[!owner]};
     for (uint32_t i = 0; i < STEPS_MAX; i++) {
-        const trace_event *input = effect->kind == SIM_EVENT_TIMER && i
+        const trace_event *input = i && effect->kind == SIM_EVENT_TIMER
                                        ? trace_event_numbered(w.own->t, effect->cause)
                                        : input_behind(&w, effect);
         const counterparts others = find_counterparts(&w, input);
         if (effect->kind == SIM_EVENT_SEND && is_also_sent(&w, effect, &others))
             break; /* it was lost or is late */
+        const bool is_timeout =
+            input->kind == SIM_EVENT_TIMER && !is_fired_by_command(w.own, input);
+        if (is_timeout && (!others.n || effect->kind == SIM_EVENT_ROLE)) {
+            /* Without one, a timer that has fired on only one side is chance. */
+            const parting_step ignoring = find_ignored_message(&w, input);
+            if (ignoring.effect || !others.n)
+                return ignoring;
+        }
         if (others.n)
             return end_at(&w, effect, input, &others);
         if (input->kind == SIM_EVENT_DELIVER)
             effect = trace_send_of(w.own->t, input);
-        else if (input->kind != SIM_EVENT_TIMER)
-            break;
-        else if (is_commanded(w.own->t, input))
+        else if (input->kind == SIM_EVENT_TIMER)
             effect = input;
         else
-            return end_at_timer(&w, input);
+            break;
     }
     return (parting_step){0};
 }
@@ -362,7 +417,8 @@ static uint32_t phase_of(const parting_comparison *c, const parting_step *step)
     return c->sides[step->owner].phase[step->inputs[step->owner]->seq];
 }
 
-parting_step parting_why_differs(parting_comparison *c, parting_fact fact, parting_limits limits)
+parting_step parting_why_differs(parting_comparison *c, parting_fact fact,
+                                 parting_limits limits)
 {
     if (!c->facts_left)
         return (parting_step){0};

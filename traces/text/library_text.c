@@ -185,10 +185,23 @@ static bool is_blameless(const trace *t, const trace_event *failure)
     return !blames;
 }
 
+/* A line fails if its request is refused at once, and no expectation asks about that. */
+static uint64_t find_failing_refusal(const trace *t)
+{
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++)
+        if (e->kind == SIM_EVENT_RESPONSE && e->as->request.status != SIM_STATUS_OK &&
+            e->cause && t->events[e->cause - 1].kind == SIM_EVENT_REQUEST &&
+            trace_failure_at_line(t, e->line))
+            return e->seq;
+    return 0;
+}
+
 uint64_t trace_failing_step(const trace *t)
 {
     const trace_event *failure = trace_event_numbered(t, t->first_failure);
-    if (!failure || failure->kind != SIM_EVENT_EXPECT)
+    if (!failure)
+        return find_failing_refusal(t);
+    if (failure->kind != SIM_EVENT_EXPECT)
         return 0;
     const trace_event *e = trace_event_numbered(t, trace_reason(t, failure));
     if (!e)
@@ -199,9 +212,9 @@ uint64_t trace_failing_step(const trace *t)
     return trace_why_it_fails(t, failure->seq, &why) && why.differs ? e->seq : 0;
 }
 
-static void put_failing_step(const trace *t, bool colour, sim_text *out)
+void trace_failing_output(const trace *t, bool colour, sim_text *out)
 {
-    const uint64_t member = trace_failing_step(t);
+    const uint64_t member = has_library_text(t) ? trace_failing_step(t) : 0;
     if (!member)
         return;
     uint64_t *step = sim_alloc(((size_t)t->events_n + 1) * sizeof *step);
@@ -231,7 +244,7 @@ void trace_guilty_output_short(const trace *t, const trace_event *failure, const
     if (!has_library_text(t))
         return;
     if (is_blameless(t, failure))
-        put_failing_step(t, colour, out);
+        trace_failing_output(t, colour, out);
     else
         put_output(t, failure, shown, true, colour, out);
 }

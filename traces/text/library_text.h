@@ -20,7 +20,9 @@ void trace_guilty_output(const trace *t, const trace_event *failure, const char 
 void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
                                bool colour, sim_text *out);
 /* An event of the step that has given the first failed line its actual value, or that has taken
- * its request.  0: the line waits for a step that has not happened, or is no expectation. */
+ * or refused its request.  0: there is none, as when the line waits for a step. */
 uint64_t trace_failing_step(const trace *t);
+/* Appends a heading and a few lines of that step, if it has any. */
+void trace_failing_output(const trace *t, bool colour, sim_text *out);
 
 #endif

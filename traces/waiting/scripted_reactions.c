@@ -80,8 +80,9 @@ static void say_catches(inquiry *q, wait_rank rank, const catches *c)
     wait_drop_citations(q);
     const char *line = wait_place(q, c->command);
     wait_say(q, rank, "%s made %s %s %s %s from %s: \"%s\"", line, wait_names(q, c->receivers),
-             refuses ? "refuse" : "ignore", wait_number(q, c->n), c->type ? c->type : "messages",
-             wait_names(q, c->senders), trace_scripted_reason(c->last));
+             refuses ? "refuse" : "ignore", wait_number(q, c->n),
+             c->type ? c->type : "messages", wait_names(q, c->senders),
+             trace_scripted_reason(c->last));
 }
 
 /* It does not claim a cause.  That is left to the sentences about the last messages. */
@@ -114,7 +115,8 @@ void wait_say_reactions_on_path(inquiry *q, const trace_path *path)
     const size_t n = find_catches(q, all);
     for (const catches *c = all; c < all + n; c++) {
         const uint32_t line = c->command->line;
-        if (!wait_has_cited_line(q, line) && !wait_reason_shows(q, line) && is_on_path(q, c, path))
+        if (!wait_has_cited_line(q, line) && !wait_reason_shows(q, line) &&
+            is_on_path(q, c, path))
             say_catches(q, WAIT_CONTEXT, c);
     }
 }

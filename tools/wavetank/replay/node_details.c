@@ -3,9 +3,11 @@
 #include "tools/wavetank/cli/cmd.h"
 #include "traces/faults.h"
 #include "traces/model/elections/contacts.h"
+#include "traces/model/event_times.h"
 #include "traces/model/members.h"
 #include "traces/model/node_options.h"
 #include "traces/model/phrases.h"
+#include "traces/model/snapshots.h"
 #include "traces/model/typed_fields.h"
 #include "traces/shorthand.h"
 #include "traces/text/notation.h"
@@ -327,6 +329,21 @@ static void put_build(details *x)
     sim_text_char(x->out, '\n');
 }
 
+/* The table has the snapshot's end, so this line is only for its members. */
+static void put_snapshot(const details *x)
+{
+    const trace_event *now = trace_event_numbered(x->trace, trace_model_seq(x->model));
+    sim_text members = {0};
+    trace_put_snapshot_members(
+        x->trace, trace_snapshot_event(x->trace, x->node, x->state->snapshot, now), &members);
+    if (members.len) {
+        begin_line(x, "snapshot");
+        sim_text_format(x->out, "up to %s%s\n", trace_entry(x->state->snapshot).text,
+                        members.at);
+    }
+    sim_text_free(&members);
+}
+
 /* ---- the whole --------------------------------------------------------------------------- */
 
 void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *out)
@@ -340,8 +357,10 @@ void node_details_print(debugger *d, sim_id node, node_detail which, sim_text *o
     }
     if (all && d->trace->header.against)
         put_build(&x);
-    if (all)
+    if (all) {
         put_stopped_threads(&x);
+        put_snapshot(&x);
+    }
     if (all || which == DETAIL_TIMERS)
         put_timers(&x, samples_of(d, SAMPLE_DEADLINE, out));
     if (all || which == DETAIL_CONTACT) {

@@ -59,8 +59,10 @@ static bool fails_with_other_seed(const comparison *c, const rerun_variant *core
     bool fails = false;
     for (uint32_t i = 0; i < OTHER_SEEDS && !fails; i++) {
         run other;
-        play(c, core, rerun_seed_besides(c->ran->trace->header.seed, i), TRACE_SECTIONS, &other);
-        fails = other.judgment.ending > RUN_END_PASSED && other.outcome.result != SCENARIO_STOPPED;
+        play(c, core, rerun_seed_besides(c->ran->trace->header.seed, i), TRACE_SECTIONS,
+             &other);
+        fails =
+            other.judgment.ending > RUN_END_PASSED && other.outcome.result != SCENARIO_STOPPED;
         run_free(&other);
     }
     return fails;
@@ -121,10 +123,18 @@ static bool is_suspect(const scenario *failed, const trace *t)
     return has_guilty_step;
 }
 
+/* A violation or a crash is the library's own failure, whatever the built-in Raft does. */
+static bool has_failed_line(const run *ran)
+{
+    const scenario_outcome *outcome = &ran->outcome;
+    return outcome->line && !outcome->not_applicable && !outcome->engine_failed &&
+           !ran->trace->violated;
+}
+
 bool run_put_comparison(const run_settings *s, const scenario *failed, const run *ran,
                         sim_text *out)
 {
-    if (sim_engine_is_built_in(scenario_config(failed)->engine) || !rerun_applies(&ran->outcome))
+    if (sim_engine_is_built_in(scenario_config(failed)->engine) || !has_failed_line(ran))
         return false;
     /* A forged message can make the built-in core abort, so its runs get a process. */
     comparison c = {.failed = failed, .over = &s->over, .ran = ran};
