@@ -159,7 +159,8 @@ def test_a_line_that_names_the_engine_shifts_no_line(t):
 
 def test_the_failing_step_has_the_librarys_reason(t):
     text = f'cluster 3; option modes "quotas"; preset elected n1; propose n1 "add {7:060}"; '
-    text += "remove n3 as dropped; expect dropped refused; advance 1s; remove n3"
-    for ending in " as blocked; settle; expect blocked ok", "":
-        out = report(t, "etcd", text + ending)
-        assert out.count("possible unapplied conf change at index 3 (applied to 2)") == 1, out
+    out = report(t, "etcd", text + "remove n3")
+    assert out.count("would exceed uncommitted entry size limit") == 1, out
+    text += "remove n3 as dropped; expect dropped refused; advance 1s; "
+    out = report(t, "etcd", text + "remove n3 as blocked; settle; expect blocked ok")
+    assert out.count("possible unapplied conf change at index 3 (applied to 2)") == 1, out

@@ -191,7 +191,7 @@ static parting_step follow_message(const goal *g, sim_arena *arena)
                 : (parting_step){0};
 }
 
-/* For a command that has found no message, or no timer, to act on. */
+/* For a command that has found no message to act on. */
 static parting_step follow_command(const goal *g)
 {
     const parting_side *core = &g->c->sides[PARTING_CORE];
@@ -230,6 +230,8 @@ static parting_step follow_line(const goal *g, sim_arena *arena)
 {
     if (g->line->kind == SIM_EVENT_RESPONSE)
         return follow_refusal(g);
+    if (g->line->kind == SIM_EVENT_COMMAND && trace_verb(g->line) != SIM_VERB_ELECT)
+        return follow_command(g);
     trace_parts parts;
     trace_parts_of(g->t, g->line, arena, &parts);
     for (uint32_t i = 0; i < parts.n; i++) {
@@ -237,7 +239,7 @@ static parting_step follow_line(const goal *g, sim_arena *arena)
         if (fact.kind)
             return parting_why_differs(g->c, fact, g->limits);
     }
-    return g->line->kind == SIM_EVENT_EXPECT ? follow_message(g, arena) : follow_command(g);
+    return g->line->kind == SIM_EVENT_EXPECT ? follow_message(g, arena) : (parting_step){0};
 }
 
 parting_step parting_find(parting_comparison *c)

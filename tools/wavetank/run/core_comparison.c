@@ -11,7 +11,11 @@
 
 #include <string.h>
 
-enum { OTHER_SEEDS = 3, STEP_BYTES = 4096 };
+enum {
+    OTHER_SEEDS = 3,
+    LATER_EVENTS_MAX = 200000, /* for the lines that the library has not reached */
+    STEP_BYTES = 4096,
+};
 
 typedef struct comparison {
     const scenario *failed;
@@ -42,7 +46,7 @@ static void count_event(void *self, const sim_event *e)
 static void play(const comparison *c, const rerun_variant *core, uint64_t seed,
                  trace_detail detail, run *out)
 {
-    event_budget budget = {.left = rerun_events_of_one_run(c->ran->trace->events_n)};
+    event_budget budget = {.left = c->ran->trace->events_n * 2 + LATER_EVENTS_MAX};
     const sim_observer observer = {count_event, &budget};
     run_options options = {.over = core->over, .record = detail, .stop = &budget.is_spent};
     options.over.seed = &seed;
@@ -94,9 +98,13 @@ static void compare(void *data)
         (scenario_overrides){.options = c->over->options, .options_n = c->over->options_n},
         &(rerun_change){.kind = TRACE_REMEDY_ENGINE});
     scenario_editor_free(&text);
+    /* It must pass as a user's file does, in which each line has to act. */
+    scenario *lenient = core.s;
+    core.s = lenient ? scenario_edited_strictly(lenient, NULL, 0, &sim_engine_native) : NULL;
     if (core.s)
         compare_with(c, &core);
     rerun_variant_free(&core);
+    scenario_free(lenient);
     POOL_CLEAR_PADDING(c);
 }
 

@@ -451,8 +451,9 @@ static const char *next_gutter(painter *p, const item *x, bool is_later)
     const char *rest = frame_format(f, "%-*s %*s", p->seq_width, seq, p->clock_width,
                                     sim_equals(clock, p->clock) ? "" : clock);
     p->clock = clock;
-    if (x->is_current)
-        return frame_format(f, INK_INVERSE ">%s%s" INK_PLAIN " ", mark, rest);
+    if (x->is_current) /* there is room for only one mark */
+        return frame_format(f, INK_INVERSE ">%s%s" INK_PLAIN " ",
+                            x->marks & FAILURE_GUILTY ? "!" : mark, rest);
     const bool is_guilty_fact = x->marks & FAILURE_GUILTY && *mark != '!';
     return frame_format(f, "%s%s%s" INK_PLAIN INK_DIM "%s %s", is_later ? INK_DIM : INK_ALARM,
                         mark, is_guilty_fact ? "!" : " ", rest, is_later ? "" : INK_PLAIN);
