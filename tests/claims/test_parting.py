@@ -22,8 +22,8 @@ REFUSED = "cluster 3; elect n1; isolate n1; timeout n2; settle; expect n2 leader
 
 
 def engine(name):
-    if name == "guarding":
-        return shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/guarding_engine.py"])
+    if name in ("guarding", "lease"):
+        return shlex.join([sys.executable, "-S", f"{ROOT}/tests/engines/guarding_engine.py", name])
     return built_engine(name, f"{name}.so")
 
 
@@ -134,6 +134,14 @@ def test_the_step_is_found_and_true(t, case):
     assert given in lines[0] and deed in lines[2], out
     assert "legal" not in out and "engines differ" not in out
     check_none(problems(t, out))
+
+
+def test_the_time_that_a_timeout_has_skipped_is_named_if_the_leader_gives_up(t):
+    text = 'cluster 3; elect n1; converge; isolate n3; timeout n3; propose n1 "add 1" as w; settle'
+    out = report(t, "lease", text + "; expect w ok")
+    assert re.search(r"\n  Line 5 has skipped \S+, and n1 has had no acknowledgment since", out), out
+    check_none(problems(t, out))
+    assert problems(t, re.sub(r"skipped \S+,", "skipped 1ms,", out))
 
 
 def test_a_step_that_only_repeats_the_failed_line_is_left_out(t):

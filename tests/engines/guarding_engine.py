@@ -7,6 +7,7 @@ undeclared         it does not declare `always_guards_leader`
 never_votes_again  it refuses every vote after term 1
 stops              it raises an error where it would refuse
 any_previous_term  it does not compare the term of an append's previous entry
+lease              a leader refuses writes 100ms after its last reply
 """
 
 import dataclasses
@@ -27,11 +28,18 @@ VALUES = dict(word.split("=") for word in VARIANTS if "=" in word)
 class Library(raft.Raft):
     def __init__(self, name, *state):
         super().__init__(name, *state)
+        self.replied_us = 0
         if name == "n1" and not self.term and "count" in VALUES:
             with open(VALUES["count"], "a", encoding="utf-8") as file:
                 file.write(".")
 
+    def propose(self, data):
+        has_expired = "lease" in VARIANTS and wavetank.now() - self.replied_us > 100_000
+        return not has_expired and super().propose(data)
+
     def receive(self, m):
+        if m.type == "AppendEntriesReply":
+            self.replied_us = wavetank.now()
         is_over = "never_votes_again" in VARIANTS and m.term > 1
         if m.type == "RequestVote" and (is_over or self.leader not in ("", m.sender)):
             assert "stops" not in VARIANTS
