@@ -97,7 +97,7 @@ def test_the_printed_commands_work_as_printed(t):
         commands = next_commands(planted(t, "--verbose", *more).expect(1))
         check(set(commands) == {"show the state", "open the debugger", "draw it"}, commands)
         for what in ("show the state", "open the debugger"):
-            t.wavetank(*shlex.split(commands[what])).expect(
+            t.wavetank(*shlex.split(commands[what]), stdin="f\n").expect(
                 0, out=["VIOLATION of Election Safety", "vote_twice"])
 
 

@@ -45,7 +45,7 @@ def test_the_report_and_the_debugger_begin_at_the_guilty_step(t):
     assert re.findall(r"--at (\d+)", out) == [guilty, guilty] and opening(t) == guilty
     assert "! n1 is follower, and appends" in last_frame(t, SIZES[0], "", TRACE)
     t.wavetank("replay", "--at", guilty, TRACE).expect(
-        0, out=["The run fails at event", "Log Matching", f"Nodes after event {guilty} of"]
+        0, out=["The run fails later", "VIOLATION of Log Matching", f"Nodes after event {guilty} of"]
     )
 
 

@@ -77,7 +77,7 @@ static unsigned news_in(const parting_side *side, const trace_event *e, parting_
 {
     const trace_envelope *m = trace_envelope_of(e);
     const uint64_t index = entry_of(side, fact).index;
-    if (!index || !trace_is_replication(m))
+    if (!index || !trace_is_replication(m) || m->answer == TRACE_NO)
         return 0;
     if (m->reply) {
         uint64_t confirmed = 0;
