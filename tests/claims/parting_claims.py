@@ -78,7 +78,8 @@ def inputs_of(run: Run, words: str) -> list[tuple[Event, str | None]]:
         found = [
             e
             for e in run.find("deliver", m[1], sender=m[2])
-            if is_named(send := run.sends[e["id"]], m[3]) and (not m[4] or send["term"] == int(m[4]))
+            if is_named(send := run.sends[e["id"]], m[3])
+            and (not m[4] or send["term"] == int(m[4]))
         ]
     elif m := re.fullmatch(r"the (\w+) timer of (\S+) fires", words):
         found = run.find("timer", m[2], timer=m[1])
@@ -236,7 +237,7 @@ def has_skipped(step: Step, m: re.Match[str]) -> bool:
 
 def problems(passing: Run, failing: Run, report: str) -> list[str]:
     found = []
-    if "The scenario passes on the built-in Raft" in report and passing.footer["result"] != "passed":
+    if "passes on the built-in Raft" in report and passing.footer["result"] != "passed":
         found.append("it does not pass on the built-in Raft")
     if "The runs part here" not in report:
         return found

@@ -12,7 +12,8 @@ def holds(run: Run, last: str, text: str, how: str, seq: str) -> bool:
     if how == "sent":
         return (e.get("type"), e.get("last"), e.get("config")) == ("InstallSnapshot", last, text)
     state = run.state(e["node"], e["seq"])
-    later = [run.entry(e["node"], i, e["seq"])[1] for i in range(point(last)[0] + 1, state.last[0] + 1)]
+    indexes = range(point(last)[0] + 1, state.last[0] + 1)
+    later = [run.entry(e["node"], i, e["seq"])[1] for i in indexes]
     return (
         e["kind"] == "restart"
         and (state.snapshot, state.config) == (point(last), members(text))

@@ -63,7 +63,7 @@ def test_the_step_has_the_input_both_deeds_and_the_librarys_lines(t):
 
 
 CASES = {
-    "a vote": ("guarding", REFUSED, "line 5: n3 receives n2's RequestVote of term 2.", "refuses it"),
+    "a vote": ("guarding", REFUSED, "line 5: n3 receives n2's RequestVote of term 2", "refuses it"),
     "a timer that a command needs": (
         "guarding",
         "cluster 3; elect n1; crash n1; elect n2; expect n2 term 2",
@@ -139,7 +139,7 @@ def test_the_step_is_found_and_true(t, case):
 def test_the_time_that_a_timeout_has_skipped_is_named_if_the_leader_gives_up(t):
     text = 'cluster 3; elect n1; converge; isolate n3; timeout n3; propose n1 "add 1" as w; settle'
     out = report(t, "lease", text + "; expect w ok")
-    assert re.search(r"\n  Line 5 has skipped \S+, and n1 has had no acknowledgment since", out), out
+    assert re.search(r"\n  Line 5 has skipped \S+, and n1 has had no acknowledgment", out), out
     check_none(problems(t, out))
     assert problems(t, re.sub(r"skipped \S+,", "skipped 1ms,", out))
 

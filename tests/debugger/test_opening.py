@@ -14,7 +14,9 @@ import snapshot_claims
 from run_record import Run
 
 TRACE = "out/json/x.trace.jsonl"
-LATE = 'cluster 3; bug deposed_appends; elect n1; elect n2; isolate n1; propose n1 "add 1"; advance 1s'
+LATE = (
+    'cluster 3; bug deposed_appends; elect n1; elect n2; isolate n1; propose n1 "add 1"; advance 1s'
+)
 MEMBERS = (
     "cluster 3; bug snapshot_newest_config; preset elected n1; timeout n3; remove n2; "
     "snapshot n1; settle; shutdown n1; restart n1"
@@ -45,7 +47,7 @@ def test_the_report_and_the_debugger_begin_at_the_guilty_step(t):
     assert re.findall(r"--at (\d+)", out) == [guilty, guilty] and opening(t) == guilty
     assert "! n1 is follower, and appends" in last_frame(t, SIZES[0], "", TRACE)
     t.wavetank("replay", "--at", guilty, TRACE).expect(
-        0, out=["The run fails later", "VIOLATION of Log Matching", f"Nodes after event {guilty} of"]
+        0, out=["fails later", "VIOLATION of Log Matching", f"Nodes after event {guilty} of"]
     )
 
 
@@ -78,8 +80,8 @@ def test_a_later_configuration_in_the_log_is_not_the_snapshots(t):
 
 
 def test_a_message_shows_the_members_of_the_snapshot_that_it_carries(t):
-    text = 'cluster 3; elect n1; isolate n3; propose n1 "add 1"; settle; snapshot n1; heal; converge'
-    run(t, text).expect(0)
+    text = 'cluster 3; elect n1; isolate n3; propose n1 "add 1"; settle; snapshot n1; '
+    run(t, text + "heal; converge").expect(0)
     out = typed(t, ":until n1 snapshot 2@1\n")
     assert "(members n1 n2 n3 when sent at event " in out
     assert set(snapshot_claims.verdicts(Run(t.path(TRACE)), out)) == {True}
@@ -95,8 +97,9 @@ def test_an_entry_is_replaced_only_by_an_append_in_the_same_step(t):
 
 
 def test_an_ignore_that_has_delayed_a_request_is_named(t):
-    text = 'cluster 3; elect n1; ignore n1 -> n2 n3 AppendEntries "stuck"; propose n1 "add 1" as w; '
-    text += 'advance 100ms; release n1 -> n2 n3 AppendEntries; await w ok within 1s; '
+    text = 'cluster 3; elect n1; ignore n1 -> n2 n3 AppendEntries "stuck"; '
+    text += 'propose n1 "add 1" as w; advance 100ms; release n1 -> n2 n3 AppendEntries; '
+    text += "await w ok within 1s; "
     run(t, text + 'propose n1 "add 1" as later; await later ok within 1s').expect(0)
     assert "Line 3 made n2 and n3 ignore 4 AppendEntries" in typed(t, ":until w ok\n:why\n")
     assert "Line 3 made" not in typed(t, ":until later ok\n:why\n")
