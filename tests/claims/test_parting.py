@@ -150,6 +150,12 @@ def test_a_step_that_only_repeats_the_failed_line_is_left_out(t):
     assert f"{PASSES}.\n" in out and PARTS not in out
 
 
+def test_an_append_that_does_not_fit_the_log_is_not_taken_for_one_that_does(t):
+    path = f"{ROOT}/scenarios/elections/power_transfer_to_a_node_behind.scenario"
+    out = t.wavetank("run", "-q", "--engine", engine("hashicorp"), path).expect(1, out=PASSES).out
+    assert "refuses it" not in out
+
+
 def test_nothing_is_compared_if_a_selector_means_other_nodes(t):
     text = "cluster 3; timeout n1; settle; timeout n2; settle; crash leader; expect n2 crashed"
     out = report(t, "guarding", text)

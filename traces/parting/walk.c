@@ -273,6 +273,22 @@ static parting_step step_of(const walk *w, const trace_event *effect, const trac
     return step;
 }
 
+/* Whether the receiver of an append has the entry that it follows (thesis 3.5). */
+static bool fits_log(const parting_side *side, const trace_event *delivery)
+{
+    trace_model_seek(side->model, delivery->seq - 1);
+    return trace_has_entry(side->model, delivery->node_id, trace_event_fields(delivery).prev);
+}
+
+/* An append that fits its receiver's log is another input than one that does not. */
+static bool fits_alike(const walk *w, const trace_event *own, const trace_event *other)
+{
+    if (own->kind != SIM_EVENT_DELIVER || !trace_event_fields(own).has_range ||
+        !trace_event_fields(other).has_range)
+        return true;
+    return relative_term(w->own, own) < 0 || fits_log(w->own, own) == fits_log(w->other, other);
+}
+
 /* Replies are told apart only by the fact's entry.  Without one, a leader that acts on a commit
  * can be compared only with a step that commits too. */
 static bool is_comparable(const walk *w, const trace_event *effect, const trace_event *own,
@@ -291,7 +307,11 @@ static parting_step end_at(const walk *w, const trace_event *effect, const trace
 {
     difference first = {0};
     for (const counterpart *other = others->at; other < others->at + others->n; other++) {
-        if (!is_comparable(w, effect, input, other->input))
+        const bool is_about_log =
+            effect->kind == SIM_EVENT_APPEND ||
+            (effect->kind == SIM_EVENT_SEND && trace_envelope_of(effect)->reply);
+        if (!is_comparable(w, effect, input, other->input) ||
+            (is_about_log && !fits_alike(w, input, other->input)))
             continue;
         const difference earlier = find_earlier_difference(w, input, other->input);
         if (!earlier.fact.kind)
