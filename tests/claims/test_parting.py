@@ -178,3 +178,16 @@ def test_the_failing_step_has_the_librarys_reason(t):
     text += "remove n3 as dropped; expect dropped refused; advance 1s; "
     out = report(t, "etcd", text + "remove n3 as blocked; settle; expect blocked ok")
     assert out.count("possible unapplied conf change at index 3 (applied to 2)") == 1, out
+
+
+def test_each_failed_line_of_the_bundled_scenarios_is_compared_and_true(t):
+    """The comparison has a process of its own, so a crash in it would only lose the paragraph."""
+    folders = [f"{ROOT}/scenarios/{name}" for name in ("elections", "snapshots")]
+    t.wavetank("run", "-q", "--out", "core", *folders).expect(0)
+    out = t.wavetank("run", "-q", "--engine", engine("hashicorp"), *folders).expect(1).out
+    reports = re.findall(r"(?ms)^failed +(\S+)  line \d+: expected (.*?)^What next", out)
+    for name, text in reports:
+        runs = (Run(t.path(f"{folder}/json/{name}.trace.jsonl")) for folder in ("core", "out"))
+        assert PASSES in text, text
+        check_none(parting_claims.problems(*runs, text))
+    assert sum(PARTS in text for _, text in reports) >= 10
