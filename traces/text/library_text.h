@@ -16,8 +16,13 @@ void trace_library_lines(const trace_event *e, const char *margin, uint32_t line
  * stack of a crash, is shortened to its first and last line. */
 void trace_guilty_output(const trace *t, const trace_event *failure, const char *shown,
                          bool colour, sim_text *out);
-/* The same for a short report: a few lines of the marked steps. */
+/* The same for a short report: a few lines of the marked steps, or else of the failing step. */
 void trace_guilty_output_short(const trace *t, const trace_event *failure, const char *shown,
                                bool colour, sim_text *out);
+/* An event of the step that has given the first failed line its actual value, or that has taken
+ * or refused its request.  0: there is none, as when the line waits for a step. */
+uint64_t trace_failing_step(const trace *t);
+/* Appends a heading and a few lines of that step, if it has any. */
+void trace_failing_output(const trace *t, bool colour, sim_text *out);
 
 #endif
