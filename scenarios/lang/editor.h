@@ -155,6 +155,8 @@ scenario *scenario_edited_strictly(const scenario *s, const scenario_edit *edits
 /* An edited scenario asks about some line.  After this, a lost write at its end fails it too.
  */
 void scenario_judge_lost_writes(scenario *edited);
+/* After this, it skips impossible commands, as if it had the line `tolerant`. */
+void scenario_make_tolerant(scenario *edited);
 /* Where a line is after the edits.  Only insertions move lines. */
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n);
 

@@ -149,6 +149,11 @@ void scenario_judge_lost_writes(scenario *edited)
     edited->judges_lost_writes = true;
 }
 
+void scenario_make_tolerant(scenario *edited)
+{
+    edited->tolerant = true;
+}
+
 scenario_place scenario_place_after(scenario_place at, const scenario_edit *edits, size_t n)
 {
     scenario_place after = at;

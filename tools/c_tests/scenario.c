@@ -4,7 +4,7 @@
  * repetition and the reruns are made in a child.  That of a failure captures what the library
  * prints.  If this process captured its own standard error, a sanitizer's report would be lost.
  */
-#include "scenarios/run/reruns/reruns.h"
+#include "scenarios/run/reruns/proof.h"
 #include "sim/engines/outside/audit.h"
 #include "tools/c_tests/inner.h"
 #include "tools/wavetank/load/load.h"
@@ -58,10 +58,15 @@ static void repeat_in_child(void *self, FILE *parent)
     const size_t beginning = report.len;
     c_test_report(&j->ran, path, &report);
     c_test_send(&report, parent);
-    if (!rerun_applies(&j->ran.outcome))
+    const bool has_failed_line = rerun_applies(&j->ran.outcome);
+    if (!has_failed_line && !rerun_may_prove(j->scenario, j->ran.trace))
         return;
-    rerun_result found;
-    rerun_find(j->scenario, &j->options.over, RERUN_EVENTS_MAX, &found);
+    trace_proof proof;
+    rerun_prove(j->scenario, &j->options.over, j->ran.trace, &(rerun_cost){0}, &proof);
+    j->ran.trace->proof = &proof;
+    rerun_result found = {0};
+    if (has_failed_line)
+        rerun_find(j->scenario, &j->options.over, RERUN_EVENTS_MAX, &found);
     j->ran.trace->reruns = found.has_failed_line ? &found.report : NULL;
     report.len = beginning;
     c_test_report(&j->ran, path, &report);

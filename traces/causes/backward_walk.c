@@ -6,7 +6,7 @@
  * example, is 2 away from the last change of its server's log. These numbers are a heuristic,
  * which ranks the steps for a report that has no room for all. */
 #include "traces/causes/backward_walk.h"
-#include "traces/causes/blamed_faults.h"
+#include "traces/causes/distances.h"
 #include "traces/model/event_lists.h"
 #include "traces/model/event_times.h"
 #include "traces/model/typed_fields.h"

@@ -10,12 +10,12 @@
 #include "traces/causes/dependencies.h"
 #include "sim/base/memory.h"
 #include "traces/causes/backward_walk.h"
-#include "traces/causes/blamed_faults.h"
+#include "traces/causes/distances.h"
 #include "traces/causes/idle_lines.h"
 #include "traces/causes/losses.h"
 #include "traces/causes/marks.h"
+#include "traces/causes/proven_faults.h"
 #include "traces/model/event_times.h"
-#include "traces/model/fault_events.h"
 #include "traces/model/requests/request_steps.h"
 #include "traces/model/steps.h"
 #include "traces/model/typed_fields.h"
@@ -254,6 +254,16 @@ static void add_all_events(const trace *t, trace_dependencies *d)
         distance_lower(d, seq, DISTANCE_FAR);
 }
 
+/* All that a step changes belongs to it, but not each of its messages. */
+static void add_changes_of_steps(const trace *t, trace_dependencies *d)
+{
+    for (const trace_event *e = t->events; e < t->events + t->events_n; e++) {
+        const uint64_t step = d->step[e->seq];
+        if (!sim_event_is_message(e->kind) && trace_depends_on(d, step))
+            distance_lower(d, e->seq, d->distance[step] + 1U);
+    }
+}
+
 /* Finds what has been lost, and the causes of those losses. */
 static void add_losses(trace_model *model, const trace_event *failure, trace_dependencies *d)
 {
@@ -316,7 +326,8 @@ static bool find_causes(const trace *t, const trace_event *failure, const trace_
     trace_model_free(model);
 
     /* 4. Further events to show, such as faults.  Their own causes are not followed. */
-    blamed_faults_add(t, d);
+    proven_faults_add(t, d);
+    add_changes_of_steps(t, d);
     marks_add_symptoms(t, d);
     add_waived_breaches(t, d);
 
@@ -408,6 +419,7 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
     }
     idle_lines_find(t, out);
     add_effects_of_lines(t, out);
+    proven_faults_clear_others(t, out);
     memset(out->distance + last + 1, TRACE_UNRELATED, (size_t)(t->events_n - last));
 }
 
@@ -423,28 +435,10 @@ void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dep
         trace_why_waiting(t, failure->seq, &why);
     const bool has_start = start_at_failure(t, failure, &why, out);
     const bool has_cause = find_causes(t, failure, &why, has_start || why.request, out);
-    if (!has_cause)
+    if (has_cause)
+        proven_faults_clear_others(t, out);
+    else
         trace_dependencies_free(out);
-}
-
-void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,
-                                      trace_dependencies *d)
-{
-    assert(d->distance);
-    trace_waiting why;
-    if (failure->kind != SIM_EVENT_EXPECT || !trace_why_waiting(t, failure->seq, &why))
-        return;
-    for (const trace_waiting_line *line = why.lines; line < why.lines + why.lines_n; line++)
-        for (uint32_t i = 0; i < line->events_n; i++) {
-            const trace_event *e = &t->events[line->events[i] - 1];
-            const trace_fault_role role = trace_fault_role_of(e);
-            if (e->kind != SIM_EVENT_COMMAND && role != TRACE_BEGINS_FAULT &&
-                role != TRACE_SHOWS_FAULT)
-                continue;
-            distance_lower(d, d->step[e->seq], 1);
-            if (e->kind == SIM_EVENT_COMMAND && e < failure && e[1].cause == e->seq)
-                distance_lower(d, d->step[e[1].seq], 1); /* it is shown with this step */
-        }
 }
 
 void trace_dependencies_free(trace_dependencies *d)

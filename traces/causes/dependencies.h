@@ -6,9 +6,10 @@
  *     trace_dependencies_free(&d);
  *
  * Reports, the debugger, pages and pictures all ask here.  The search follows messages and
- * quorums, the steps that wrote or destroyed the state that those steps used, and the faults
- * that touched them. It reads only events, so it works for every engine and for stored traces.
- * It does not prove that an event was necessary. Memory is linear in the events.
+ * quorums, and the steps that wrote or destroyed the state that those steps used.  It reads only
+ * events, so it works for every engine and for stored traces.  It does not prove that an event
+ * was necessary, and no chain of events leads to a cut or a pause.  So faults are added and
+ * taken away as the trace's proof says (proven_faults.h).  Memory is linear in the events.
  *
  * A step is what one server did for one input. It is named by the seq of its first event.
  * The facts of a violation are the two events that contradict each other, such as two elections
@@ -105,10 +106,6 @@ typedef struct trace_dependencies {
 void trace_dependencies_find(const trace *t, trace_dependencies *out);
 /* For one violation or failed expectation. `waiting` stays empty. */
 void trace_dependencies_of(const trace *t, const trace_event *failure, trace_dependencies *out);
-/* Adds the faults that "Why it waits" names for this failure to its nearest steps.  A report
- * has too few steps to repeat them.  d: from trace_dependencies_of(), with a known cause. */
-void trace_dependencies_add_obstacles(const trace *t, const trace_event *failure,
-                                      trace_dependencies *d);
 void trace_dependencies_free(trace_dependencies *d);
 
 /* True for every event of a run that did not fail. */

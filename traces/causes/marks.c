@@ -1,6 +1,6 @@
 /* marks.c - see marks.h. */
 #include "traces/causes/marks.h"
-#include "traces/causes/blamed_faults.h"
+#include "traces/causes/distances.h"
 #include "traces/causes/circle.h"
 #include "traces/causes/relevance.h"
 #include "traces/conduct/figure_2.h"

@@ -2,7 +2,7 @@
  * failure (see dependencies.h). */
 #include "sim/base/compare.h"
 #include "traces/causes/backward_walk.h"
-#include "traces/causes/blamed_faults.h"
+#include "traces/causes/distances.h"
 #include "traces/causes/dependencies.h"
 
 enum { RANK_ALWAYS = 0, RANK_NEAREST = 1, NOT_LISTED = DISTANCE_FAR };

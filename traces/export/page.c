@@ -23,6 +23,7 @@
 #include "traces/picture/words.h"
 #include "traces/reason.h"
 #include "traces/shorthand.h"
+#include "traces/text/proof_words.h"
 #include "traces/text/harm.h"
 #include "traces/text/library_text.h"
 
@@ -571,6 +572,17 @@ static void put_reason(trace_out *o, const trace *t, const trace_dependencies *d
     sim_arena_free(&arena);
 }
 
+/* What reruns have proven about the faults.  Absent if that is nothing. */
+static void put_causes(trace_out *o, const trace *t)
+{
+    if (!t->proof || !t->proof->kind)
+        return;
+    sim_text sentence = {0};
+    trace_put_proof(t->proof, &sentence);
+    page_put_text(o, "causes", sentence.at);
+    sim_text_free(&sentence);
+}
+
 /* The sentences about the first violation, and its event. Absent without one. */
 static void put_harm(trace_out *o, const trace *t)
 {
@@ -649,6 +661,7 @@ bool trace_export_page(const trace *t, uint32_t width, trace_sink sink)
     page_put_figures(o, t, &d);
     put_reason(o, t, &d);
     put_harm(o, t);
+    put_causes(o, t);
     put_rows(o, t);
     put_traffic(o, t);
     put_events(o, t, &d, moments);

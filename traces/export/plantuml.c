@@ -343,7 +343,7 @@ static void put_legend(writer *w)
         w->all.has_copies ? "arrow = delivered" : NULL,
         w->all.has_losses ? "line to × = dropped or held" : NULL,
         w->all.has_loops ? "a loop shows its first round" : NULL,
-        w->all.has_pale ? "gray = did not lead to the failure" : NULL,
+        w->all.has_pale ? "gray = not connected with the failure" : NULL,
     };
     put_caption(w, parts, sizeof parts / sizeof *parts);
 }

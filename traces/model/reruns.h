@@ -16,7 +16,6 @@
 enum {
     TRACE_REMEDIES_MAX = 3,
     TRACE_REMEDY_TEXT_BYTES = 512,
-    TRACE_DECIDING_LINES_MAX = 8,
 };
 
 typedef enum trace_remedy_kind {
@@ -47,10 +46,6 @@ typedef enum trace_engine_advice {
 typedef struct trace_reruns { /* plain data */
     trace_remedy changes[TRACE_REMEDIES_MAX];
     uint32_t changes_n;
-    /* Lines of faults and options.  Without any one of them, or with another value, the failed
-     * line holds. */
-    uint32_t deciding_lines[TRACE_DECIDING_LINES_MAX];
-    uint32_t deciding_lines_n;
     /* The line also failed after `settle`, after `converge`, and with more time. */
     bool waiting_is_useless;
     bool settle_is_useless; /* before the failed line; another wait may still work */

@@ -70,26 +70,19 @@ static uint32_t order_by_nearness(const trace *t, const trace_dependencies *d, u
 }
 
 /* Shows the step if all of them then take at most lines_max lines. */
-static bool try_step(selection *s, uint64_t step, size_t lines_max)
+static void try_step(selection *s, uint64_t step, size_t lines_max)
 {
     if (s->is_shown[step])
-        return false;
+        return;
     s->is_shown[step] = true;
     s->is_shown[step] = lines_of(s) <= lines_max;
-    return s->is_shown[step];
 }
 
-/* Steps of one line come first: they are the crashes, cuts and held disks that set the scene.
- * For an awaited request, "Why it waits" has named these already. */
 static void add_context(const trace *t, selection *s)
 {
     uint64_t order[TRACE_REPORT_STEPS_MAX];
     const uint32_t n = order_by_nearness(t, s->d, order);
-    const size_t marked_lines = lines_of(s);
-    const size_t least = marked_lines + CONTEXT_LINES_MIN;
-    size_t faults = 0;
-    for (uint32_t i = 0; i < n && !s->d->handling_n && faults < CONTEXT_LINES_MIN; i++)
-        faults += try_step(s, order[i], marked_lines + faults + 1);
+    const size_t least = lines_of(s) + CONTEXT_LINES_MIN;
     for (uint32_t i = 0; i < n; i++)
         try_step(s, order[i], least > LINES_MAX ? least : LINES_MAX);
 }

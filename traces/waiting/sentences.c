@@ -5,6 +5,7 @@
  * wait_place() returns "line 6", and notes the event and the line in `q->draft`.  wait_say()
  * moves these citations into the new sentence, and sorts that in by its rank.  At the end,
  * wait_pack() joins sentences until they fit, and writes out their points in time. */
+#include "traces/model/proof.h"
 #include "traces/model/reruns.h"
 #include "traces/model/server_logs/origin.h"
 #include "traces/waiting/inquiry.h"
@@ -495,8 +496,29 @@ const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence)
                        (int)strlen(text) - 2, text + 1);
 }
 
+static bool shows_only_cleared_lines(const trace_proof *proof, const trace_waiting_line *sentence)
+{
+    for (uint32_t i = 0; i < sentence->shown_n; i++)
+        if (!trace_proof_clears(proof, sentence->shown[i]))
+            return false;
+    return sentence->shown_n > 0;
+}
+
+/* The rows of a path stay, because their times add up to the whole. */
+static void drop_cleared_faults(inquiry *q)
+{
+    const trace_proof *proof = trace_proof_of(q->t, q->later_seq ? q->later_seq : q->seq);
+    if (!proof || proof->kind != TRACE_PASSES_WITHOUT)
+        return;
+    for (uint32_t i = q->sentences_n; i-- && q->sentences_n > 1;)
+        if (!q->sentences[i].is_row && place_of(q->ranks[i]) != WAIT_SUBJECT &&
+            shows_only_cleared_lines(proof, &q->sentences[i]))
+            remove_sentence(q, i);
+}
+
 void wait_pack(inquiry *q, const char *doubt, trace_waiting *out)
 {
+    drop_cleared_faults(q);
     bool has_rows = false;
     for (uint32_t i = 0; i < q->sentences_n; i++)
         has_rows |= q->sentences[i].is_row;
@@ -553,22 +575,7 @@ void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out)
         sim_text_format(out, "  %s\n", why->lines[i].text);
 }
 
-void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_text *out)
+bool trace_waiting_shows_line(const trace_waiting *why, uint32_t line)
 {
-    const trace_reruns *r = t->reruns;
-    uint64_t lines[TRACE_WAITING_EVENTS_MAX];
-    uint32_t n = 0;
-    if (!r)
-        return;
-    for (uint32_t i = 0; i < r->deciding_lines_n; i++) {
-        bool is_shown = wait_shows_line(why->lines, why->lines_n, r->deciding_lines[i]);
-        for (uint32_t k = 0; k < r->changes_n; k++)
-            is_shown |= r->changes[k].line == r->deciding_lines[i];
-        if (!is_shown)
-            add_number(lines, &n, r->deciding_lines[i]);
-    }
-    for (uint32_t i = 0; i < n; i++)
-        sim_text_format(out, "%sline %" PRIu64 "%s",
-                        i ? sim_list_separator(i, n) : "\nThe failure also depends on ",
-                        lines[i], i + 1 == n ? ".\n" : "");
+    return wait_shows_line(why->lines, why->lines_n, line);
 }

@@ -4,8 +4,8 @@
  *     if (trace_why_waiting(t, trace_failing_seq(t), &why))
  *         trace_waiting_print(&why, false, &report);
  *
- * It reads only the events, so it works for every engine and for recordings.  It never depends
- * on reruns, so a replay gives the same reason as the report.
+ * It reads only the events, so it works for every engine and for recordings.  Reruns can only
+ * take away the sentence of a fault that changes nothing (traces/model/proof.h).
  *
  * The reader must be able to check each time and count against the trace.  So a number belongs
  * to one event, lies between two events that the reason identifies, or counts what its verb
@@ -147,8 +147,7 @@ static inline void trace_waiting_drop_doubt(trace_waiting *why)
 const char *trace_waiting_heading(const trace_waiting *why);
 /* Appends an empty line, the heading and the indented lines, if there are any. */
 void trace_waiting_print(const trace_waiting *why, bool colour, sim_text *out);
-
-/* Appends what the reruns of the trace add to this reason, apart from their repairs. */
-void trace_waiting_print_reruns(const trace *t, const trace_waiting *why, sim_text *out);
+/* Whether one of its sentences shows this line of the scenario. */
+bool trace_waiting_shows_line(const trace_waiting *why, uint32_t line);
 
 #endif

@@ -156,10 +156,7 @@ static void try_change(rerun_search *s, rerun_change *change, rerun_rank rank)
     const uint64_t reserved_runs = x->changes_tried < RERUN_LIKELIEST ? 0 : REMOVAL_RUNS;
     if (rerun_runs_left(x) <= reserved_runs || !rerun_works(s, change))
         return;
-    if (rank == RERUN_RANK_UNSAFE)
-        rerun_note_deciding_line(s, change);
-    else
-        rerun_confirm_for_bound(s, change);
+    rerun_confirm_for_bound(s, change);
 }
 
 /* Finds at most one change of each rank.  The sources end with an empty one. */
@@ -227,7 +224,6 @@ void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
     static const source world[] = {{rerun_list_other_values, RERUN_RANK_WORLD},
                                    {rerun_list_fewer_options, RERUN_RANK_WORLD},
                                    {rerun_list_fewer_parts, RERUN_RANK_WORLD},
-                                   {rerun_list_fewer_options, RERUN_RANK_UNSAFE},
                                    {0}};
     try_stage(s, likeliest);
     /* A longer election timeout prolongs every real failover, so it is a last resort. */
@@ -239,9 +235,10 @@ void rerun_try_edits_for_bound(rerun_search *s, bool keeps_faults)
     if (count_edits(s) < TRACE_REMEDIES_MAX)
         try_stage(s, other_settings);
     const bool wants_more = !keeps_faults && count_edits(s) < TRACE_REMEDIES_MAX;
-    if (wants_more)
+    if (wants_more) {
         try_stage(s, faults);
-    rerun_try_removals(s, wants_more);
+        rerun_try_removals(s);
+    }
     if (!keeps_faults)
         try_stage(s, world);
     /* More time rarely helps, because a measure only grows. */

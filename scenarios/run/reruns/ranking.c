@@ -151,23 +151,6 @@ static void fill_report(rerun_search *s)
     out->report.changes_n = n;
 }
 
-void rerun_note_deciding_line(rerun_search *s, const rerun_change *change)
-{
-    trace_reruns *report = &s->out->report;
-    const scenario_edit *edit = change->edits;
-    if (!change->edits_n || report->deciding_lines_n == TRACE_DECIDING_LINES_MAX)
-        return;
-    /* The line must exist already, in the main file.  RERUN_SEVERAL_SETTINGS has no single line
-     * that decides. */
-    const bool is_in_included_file = edit->at.file != 0;
-    if (change->move == RERUN_SEVERAL_SETTINGS || edit->op == SCENARIO_INSERT ||
-        is_in_included_file)
-        return;
-    const scenario_role role = scenario_editor_line(&s->subject.text, edit->at)->head.role;
-    if (role == SCENARIO_ROLE_FAULT || role == SCENARIO_ROLE_OPTION)
-        report->deciding_lines[report->deciding_lines_n++] = edit->at.line;
-}
-
 void rerun_drop_found(rerun_search *s, uint32_t index)
 {
     assert(index < s->out->changes_n);
@@ -189,7 +172,5 @@ void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally see
     }
     out->changes[at] = *change;
     s->tallies[at] = seeds;
-    if (!rerun_deletes_fault(x, change)) /* rerun_works() notes these */
-        rerun_note_deciding_line(s, change);
     fill_report(s);
 }

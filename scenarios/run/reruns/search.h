@@ -44,7 +44,7 @@ typedef enum rerun_rank {
     RERUN_RANK_SMALLER_FAULT,
     RERUN_RANK_WORLD,
     RERUN_RANK_NO_FAULT,
-    RERUN_RANK_UNSAFE, /* it is tried for the report's reason, and never offered */
+    RERUN_RANK_UNSAFE, /* it is never tried */
 } rerun_rank;
 
 /* Several mild settings that always work are better advice than such timers alone. */
@@ -59,15 +59,13 @@ void rerun_add_found(rerun_search *s, rerun_change *change, rerun_seed_tally see
 /* Another change must be added next. */
 void rerun_drop_found(rerun_search *s, uint32_t index);
 uint32_t rerun_count_found(const rerun_search *s, trace_remedy_kind kind);
-/* For a change that has made the failed line hold. */
-void rerun_note_deciding_line(rerun_search *s, const rerun_change *change);
 
 /* ---- search.c ---------------------------------------------------------------------------- */
 
 /* Tries the change with the scenario's own seed.  Returns whether it is worth confirming. */
 bool rerun_works(rerun_search *s, rerun_change *change);
-/* Notes the lines whose removal works.  If `are_causes` is set, the shrinker gets them too. */
-void rerun_try_removals(rerun_search *s, bool are_causes);
+/* Finds the faults whose removal works, for the shrinker.  They are no advice. */
+void rerun_try_removals(rerun_search *s);
 /* Tries the waits at the failed line, and offers the first that is confirmed, or else a longer
  * `within` that works.  An `expect` that works as an `await` is only noted, in
  * `await_holds`. */

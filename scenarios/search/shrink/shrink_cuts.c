@@ -90,12 +90,13 @@ static bool is_unrelated(const shrinker *s, size_t at)
     return at >= s->best.setup_n && at + 1 < s->best.n && fact && fact->is_unrelated;
 }
 
-/* Repairs, elections and deliveries often matter by what they clear away, which no dependency
- * shows. */
+/* Faults, repairs, elections and deliveries often matter by what they prevent or clear away,
+ * which no dependency shows. */
 static bool is_unrelated_input(const shrinker *s, size_t at)
 {
-    return is_unrelated(s, at) && role_at(s, at) != SCENARIO_ROLE_REPAIR &&
-           role_at(s, at) != SCENARIO_ROLE_ELECTION && !s->outline.lines.at[at].delivers;
+    const scenario_role role = role_at(s, at);
+    return is_unrelated(s, at) && role != SCENARIO_ROLE_FAULT && role != SCENARIO_ROLE_REPAIR &&
+           role != SCENARIO_ROLE_ELECTION && !s->outline.lines.at[at].delivers;
 }
 
 /* The question takes a run of its own, so it pays only for a long text.  An engine that

@@ -251,7 +251,7 @@ function open(chosen, linked = new URLSearchParams(), own = null) {
     fitLesson();
     protectsGiven = !!gap && (!draft || documents.includes(subject) || linked.has('exercise'));
     showGoal(false);
-    for (const name of ['reported', 'combination', 'reason', 'harm', 'changes', 'command', 'reply', 'fix']) $(name).hidden = true;
+    for (const name of ['reported', 'combination', 'reason', 'harm', 'causes', 'changes', 'command', 'reply', 'fix']) $(name).hidden = true;
     const hasText = !!(subject.text || draft);
     $('moves').hidden = !module || !hasText;
     $('plant').hidden = $('measure').hidden = $('moves').hidden || !!gap;
@@ -297,8 +297,12 @@ function show(answer) {
     $('harm').hidden = !run?.harm;
     $('harm_heading').textContent = run?.evidence === 'rule' ? 'The risk:' : 'The harm:';
     $('harm_text').textContent = run?.harm ?? '';
+    $('causes').hidden = !run?.causes;
+    $('causes').textContent = run?.causes ?? '';
     $('changes').hidden = true;
-    wantsReruns = run?.result === 'failed' && !failsAtIdleLine(run) && !gap && (run !== subject || !!subject.trace);
+    const wantsChanges = run?.result === 'failed' && !failsAtIdleLine(run) && (run !== subject || !!subject.trace);
+    const wantsShortestForm = run?.result === 'violation' && run !== subject;
+    wantsReruns = (wantsChanges || wantsShortestForm) && !gap;
     marks = new Map();
     for (const m of mistakes) mark(m.line, { ...m, css: m.warning ? 'warn' : 'bad', hint: hintHere(m.hint) });
     $('pictures').classList.toggle('old', !run);

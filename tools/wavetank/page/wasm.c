@@ -306,7 +306,8 @@ EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const ch
     if (ran) {
         const uint32_t hidden_bugs_n = names_n ? r.trace->header.bugs_n : 0;
         r.trace->header.bugs_n -= hidden_bugs_n;
-        put_report(o, &r);
+        put_report(o, &r); /* as `run --quiet` prints it; page_reruns() has the rest */
+        wasm_debugger_take(&r, ran_combination.at, hidden_bugs_n);
         line_effects effects;
         line_effects_of_run(&r, &effects);
         trace_out_put(o, ",\"effects\":");
@@ -314,7 +315,6 @@ EXPORT(void, page_run, const char *text, size_t len, char *hidden_bugs, const ch
         line_effects_free(&effects);
         trace_out_put(o, ",\"run\":");
         put_page(o, r.trace, width);
-        wasm_debugger_take(&r, ran_combination.at, hidden_bugs_n);
     }
     scenario_free(s);
     trace_out_char(o, '}');
@@ -350,7 +350,7 @@ EXPORT(bool, page_with_settings, const char *text, size_t len, const char *seed,
 
 /* The last run's report with what reruns have shown: {"report": its text, "changes": those that
  * make the failed line hold}, or else {}.  This is a call of its own, so that the page has
- * shown the run before, whatever happens in a rerun. */
+ * shown the run before the search for these, or for the shortest form of a violation. */
 EXPORT(void, page_reruns, void)
 {
     rerun_result found;
@@ -381,6 +381,8 @@ EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, 
     trace_out_char(o, '{');
     if (t && trace_is_recording(t))
         trace_mark_violation(t);
+    if (t)
+        wasm_debugger_take(&(run){.trace = t}, combination, 0);
     if (!t) {
         trace_out_put(o, "\"problem\":");
         trace_out_json_text(o, error.text);
@@ -388,8 +390,6 @@ EXPORT(void, page_open, const char *bytes, size_t len, const char *combination, 
         trace_out_put(o, "\"run\":");
         put_page(o, t, width);
     }
-    if (t)
-        wasm_debugger_take(&(run){.trace = t}, combination, 0);
     trace_out_char(o, '}');
     trace_out_close_text(o);
 }

@@ -1,9 +1,10 @@
 /* wasm_debugger.c - see wasm_debugger.h. */
 #include "tools/wavetank/page/wasm_debugger.h"
+#include "scenarios/search/shrink/shortest_form.h"
 #include "tools/wavetank/cli/cmd.h"
-#include "tools/wavetank/io/isolated_reruns.h"
 #include "tools/wavetank/load/load.h"
 #include "tools/wavetank/replay/debugger_commands.h"
+#include "tools/wavetank/replay/proof_of_trace.h"
 
 #include <assert.h>
 #include <string.h>
@@ -79,6 +80,18 @@ void rerun_find_isolated(const scenario *s, const scenario_overrides *over, reru
     rerun_find(s, over, RERUN_EVENTS_MAX, out);
 }
 
+rerun_cost rerun_prove_isolated(const scenario *s, const scenario_overrides *over,
+                                rerun_proof_scope scope, trace *t)
+{
+    rerun_cost cost = {0};
+    trace_proof *proof = sim_arena_take(&t->arena, sizeof *proof);
+    rerun_prove(s, over, t, &cost, proof);
+    if (scope == RERUN_CAUSES_AND_SHORTEST_FORM)
+        search_find_shortest_form(s, over, t, &cost, proof);
+    t->proof = proof;
+    return cost;
+}
+
 /* ---- the session ------------------------------------------------------------------------ */
 
 static bool has_same_nodes(const trace_header *a, const trace_header *b)
@@ -101,6 +114,8 @@ void wasm_debugger_take(run *r, const char *combination, uint32_t hidden_bugs_n)
     last_hidden_bugs_n = hidden_bugs_n;
     session.hide_bug = hidden_bugs_n > 0;
     sim_text_set(&last_combination, trace_or_empty(combination));
+    if (!hidden_bugs_n)
+        proof_of_trace_find(last_run.trace, RERUN_CAUSES);
 }
 
 const trace *wasm_debugger_trace(void)
@@ -113,6 +128,11 @@ const run *wasm_debugger_rerun(rerun_result *found)
 {
     if (!last_run.trace || last_run.outcome.result == SCENARIO_STOPPED || last_hidden_bugs_n)
         return NULL;
+    if (last_run.outcome.result == SCENARIO_VIOLATION) {
+        *found = (rerun_result){0};
+        proof_of_trace_find(last_run.trace, RERUN_CAUSES_AND_SHORTEST_FORM);
+        return &last_run;
+    }
     return branches_find_reruns(&session.branches, found) ? &last_run : NULL;
 }
 

@@ -81,7 +81,6 @@ static bool print_dependencies(const trace *t, const trace_event *e, bool colour
     trace_dependencies_of(t, e, &d);
     const bool known = d.distance != NULL;
     if (known) {
-        trace_dependencies_add_obstacles(t, e, &d);
         trace_steps_print(t, &d, STEPS_MAX, colour, out);
         sim_text_put(out, "    ");
         trace_event_line(t, e, colour, out);

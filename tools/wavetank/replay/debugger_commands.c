@@ -21,6 +21,7 @@
 #include "tools/wavetank/replay/log_view.h"
 #include "tools/wavetank/replay/message_filter.h"
 #include "traces/model/typed_fields.h"
+#include "traces/text/proof_words.h"
 #include "traces/waiting/waiting.h"
 
 #include <inttypes.h>
@@ -207,6 +208,14 @@ static void add_causes(debugger *d, const trace *t, const trace_reruns *reruns)
     cause_tree_print(t, d->seq, d->colour, &d->answer);
 }
 
+static void add_proof(debugger *d, const trace *t, const trace_waiting *why)
+{
+    sim_text paragraph = sim_text_of("");
+    trace_proof_print(t, d->seq, why, &paragraph);
+    sim_text_put(&d->answer, paragraph.at + (d->answer.len ? 0 : strspn(paragraph.at, "\n")));
+    sim_text_free(&paragraph);
+}
+
 static void add_request(debugger *d, const trace *t)
 {
     trace_waiting request;
@@ -227,6 +236,7 @@ static void explain_failure(debugger *d, const trace *t, const trace_reruns *rer
     trace_waiting awaited;
     if (waits && trace_why_awaited(t, d->seq, &why, &awaited))
         trace_waiting_print(&awaited, d->colour, &d->answer);
+    add_proof(d, t, &why);
     add_causes(d, t, reruns);
     for (uint32_t i = 0; i < why.trail.n; i++) {
         trace_event_line(t, &t->events[why.trail.at[i] - 1], d->colour, &d->answer);

@@ -42,6 +42,7 @@ typedef struct run_settings {
     bool explains_passes;  /* an expected violation gets a report too */
     bool skips_reruns;     /* the command's budget for them is spent */
     bool offers_reach;     /* in this report, because no rerun has made the line hold */
+    bool offers_shrink;    /* in this report, unless that shows the shortest form */
     size_t position;       /* of the scenario in the list; the first always gets its reruns */
     const load_list *list; /* all scenarios of the command, or NULL */
     struct measure_plan *measure; /* or NULL */

@@ -14,8 +14,8 @@ enum { PATHS_SHOWN = 24 };
 enum { ALL, FOR, THEME, TEXT, ASCII };
 const cmd_option outputs_picture_options[] = {
     [ALL] = {"all", 0, NULL,
-             "draw what `hide` leaves out, and do not fade the events that did not lead to the "
-             "failure"},
+             "draw what `hide` leaves out, and do not fade the events that are not connected "
+             "with the failure"},
     [FOR] = {"for", 0, "MEDIUM", "size pictures for a slide (16:9) or a paper (85 mm column)"},
     [THEME] = {"theme", 0, "NAME", "light, dark, or auto, which follows the reader's browser"},
     [TEXT] = {"text", 0, NULL,

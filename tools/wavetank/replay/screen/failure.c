@@ -4,7 +4,7 @@
  * - marks: the signs of events in the diagram, for a fact, a guilty step or a cause;
  * - pins: the events whose rows are shown beside the reason.  Those pinned first are the first
  *   to get a line, so the order of the calls of mark() matters;
- * - cited lines: those of the script that the reason is about. */
+ * - cited lines: the proven causes, or else the lines of the script that the reason shows. */
 #include "tools/wavetank/replay/screen/failure.h"
 
 #include "sim/base/memory.h"
@@ -19,6 +19,7 @@
 #include "traces/picture/excerpt.h"
 #include "traces/picture/script.h"
 #include "traces/text/harm.h"
+#include "traces/text/proof_words.h"
 
 #include <stdlib.h>
 
@@ -66,18 +67,26 @@ static void tell_guilty_steps(const trace *t, const trace_dependencies *d, failu
     }
 }
 
-/* All that the violation depends on is a cause.  The faults among it are pinned and cited. */
 static void mark_dependencies(const trace *t, const trace_dependencies *d, failure_view *view)
 {
-    for (uint64_t seq = view->seq - 1; seq; seq--) {
-        if (!trace_depends_on(d, seq))
-            continue;
-        const trace_event *e = &t->events[seq - 1];
-        mark(t, view, seq, FAILURE_CAUSE);
-        if (trace_begins_fault(e)) {
-            mark(t, view, seq, FAILURE_PINNED);
-            cite(view, e->line);
-        }
+    for (uint64_t seq = view->seq - 1; seq; seq--)
+        if (trace_depends_on(d, seq))
+            mark(t, view, seq, FAILURE_CAUSE);
+}
+
+/* Cites the causes, and pins the first event of each. */
+static void tell_proof(const trace *t, failure_view *view)
+{
+    const trace_proof *proof = view->proof;
+    if (!proof)
+        return;
+    trace_put_proof(proof, &view->reason);
+    for (const trace_cause *c = proof->causes; c < proof->causes + proof->causes_n; c++) {
+        cite(view, c->line);
+        const trace_event *e = t->events;
+        while (e->seq < view->seq && (e->line != c->line || e->kind == SIM_EVENT_SECTION))
+            e++;
+        mark(t, view, e->seq, FAILURE_CAUSE | FAILURE_PINNED);
     }
 }
 
@@ -105,10 +114,9 @@ static void find_violation(const trace *t, failure_view *view)
         tell_facts(t, e, view);
     tell_guilty_steps(t, &d, view);
     trace_harm_or_risk(t, e, true, &view->reason);
-    for (uint32_t i = 0; i < d.losses_n; i++) {
+    for (uint32_t i = 0; i < d.losses_n; i++)
         mark(t, view, d.losses[i].seq, FAILURE_PINNED);
-        cite(view, t->events[d.losses[i].seq - 1].line);
-    }
+    tell_proof(t, view);
     if (d.distance)
         mark_dependencies(t, &d, view);
     trace_dependencies_free(&d);
@@ -204,6 +212,16 @@ static void mark_way_back(const trace *t, debugger_outages *outages, failure_vie
     (void)debugger_cause(outages, view->seq, &words);
 }
 
+/* The cited lines are limited, so each sentence cites one before any cites more. */
+static void cite_reason(const trace_waiting *why, failure_view *view)
+{
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++)
+        cite(view, x->first_shown);
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++)
+        for (uint32_t i = 0; i < x->shown_n; i++)
+            cite(view, x->shown[i]);
+}
+
 /* For a failure that is no violation, such as an expectation that does not come true. */
 static void find_reason(const trace_model *m, const trace_waiting *why,
                         debugger_outages *outages, failure_view *view)
@@ -215,16 +233,14 @@ static void find_reason(const trace_model *m, const trace_waiting *why,
     trace_dependencies_free(&d);
     view->heading = trace_waiting_heading(why);
 
-    /* The cited lines are limited, so each sentence cites one before any cites more. */
-    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++)
         sim_text_format(&view->reason, "%s\n", x->text);
-        cite(view, x->first_shown);
-    }
-    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++) {
-        for (uint32_t i = 0; i < x->shown_n; i++)
-            cite(view, x->shown[i]);
+    if (view->proof)
+        tell_proof(t, view);
+    else
+        cite_reason(why, view);
+    for (const trace_waiting_line *x = why->lines; x < why->lines + why->lines_n; x++)
         mark_evidence(t, x, view);
-    }
 
     pin_cited_faults(t, view);
     pin_numbered_events(m, why, view);
@@ -272,6 +288,7 @@ void failure_view_find(const trace_model *m, debugger_outages *outages, failure_
         return;
     out->seq = has_failed ? trace_failing_seq(t) : t->events_n;
     out->marks = sim_alloc((size_t)t->events_n + 1);
+    out->proof = trace_proof_of(t, out->seq);
     const trace_event *e = &t->events[out->seq - 1];
     out->has_failed = has_failed && (trace_is_failure(e) || *trace_or_empty(t->footer.why));
     if (out->has_failed && !trace_is_failure(e)) { /* a command could not do what it says */
@@ -282,6 +299,8 @@ void failure_view_find(const trace_model *m, debugger_outages *outages, failure_
         find_violation(t, out);
     else if (is_explained)
         find_reason(m, &why, outages, out);
+    else
+        tell_proof(t, out);
     find_named_nodes(t, e, out);
 }
 

@@ -12,7 +12,7 @@
 #define SCREEN_LEGEND                                                                          \
     "  ┃ leader  ┊ paused  no line: down  ░ cut  * acts  ~~~ folded rows\n"                    \
     "  ●──> message  <╌╌● reply  ●──× lost  ●──= held\n"                                       \
-    "  > current  • led to the failure  1 2 the facts of the violation\n"                      \
+    "  > current  • connected with the failure  1 2 the facts of the violation\n"              \
     "  ! breaks a rule  … before the words of a row: earlier rows are left out\n"              \
     "  Nodes: * changed by the current row  2@1 committed  (3@2) not known to be\n"            \
     "    [4@2] not on disk  ≤9@2 snapshot  ? not recorded\n"                                   \

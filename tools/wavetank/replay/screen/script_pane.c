@@ -52,6 +52,16 @@ static void add_line(view *v, const script *s, uint32_t number, pane *out)
                           (int)strcspn(text, "\r\n"), text));
 }
 
+static const char *meaning_of_dot(const failure_view *failure)
+{
+    if (!failure->lines_n)
+        return "";
+    if (!failure->proof)
+        return "• named in the reason";
+    return failure->proof->reach == TRACE_FOR_OTHER_SEEDS ? "• led to the failure"
+                                                          : "• matters with this seed";
+}
+
 pane script_pane(view *v, int width, int lines, bool has_heading)
 {
     pane out = pane_new(&v->f, width);
@@ -68,8 +78,7 @@ pane script_pane(view *v, int width, int lines, bool has_heading)
         show(&s, step % 2 ? 0 : here + (step / 2));
     }
     if (has_heading)
-        pane_add_heading(&out, INK_BOLD, "Script",
-                         v->failure->lines_n ? "• led to the failure" : "");
+        pane_add_heading(&out, INK_BOLD, "Script", meaning_of_dot(v->failure));
     for (uint32_t number = 1; number <= s.n; number++)
         if (s.is_shown[number])
             add_line(v, &s, number, &out);
