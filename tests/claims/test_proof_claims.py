@@ -36,9 +36,9 @@ CASES = {
         [("It needs its", "It fails in the same way without its"), ("It needs", "It needs badly")],
     ),
     "each fault": (
-        f'{CUT_LEADER}; cut n3 <-> n1; cut n3 <-> n2; elect n1; read n3 "get"',
+        "cluster 5; bug two_changes; preset elected n1; remove n2; remove n3",
         "It needs each of its 2 faults:\n",
-        [("    5  cut n3 <-> n2\n", "")],
+        [("    5  remove n3\n", "")],
     ),
     "no fault": (
         f"{TWO_VOTES}; skew n3 +1ms; settle",

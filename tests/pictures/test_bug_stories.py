@@ -51,7 +51,7 @@ def test_the_box_of_a_violation_stands_once_where_it_happened(t, last_line, code
     for text in out, svg_words(t), t.read("out/mermaid/x_1.mmd"), t.read("out/plantuml/x_1.puml"):
         assert text.count("Violated") == text.count("The risk") == 1
         places = [text.index(x) for x in ("votes n2", "Violated", "If both", "elected by")]
-        assert places == sorted(places) and "led to the failure" not in text
+        assert places == sorted(places) and "connected with the failure" not in text
 
 
 @pytest.mark.parametrize("nodes", ["n1,n2,n3", "n3,n2,n1", "n1,n3,n2"])

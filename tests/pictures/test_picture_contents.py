@@ -57,7 +57,7 @@ def test_the_leaders_crash_stays_strong_and_a_bystanders_is_pale(t):
     text += "expect n2 term 2\n"
     run_text(t, "--svg", text)
     check(not having(load(t, "svg/a_1"), "pale"), "a run that passed has pale parts")
-    run_text(t, "--svg", text + 'hold disk n3 n4\npropose n2 "add 1"\nsettle\n', 1)
+    run_text(t, "--svg", text + 'hold disk n3 n4 n5\npropose n2 "add 1"\nsettle\n', 1)
     root = load(t, "svg/a_1")
     for server, pale in ("n1", False), ("n7", True), ("n3", False), ("n6", True):
         check(bool(having(rows(root, server)[0], "pale")) == pale, server)
@@ -101,7 +101,7 @@ def test_every_planted_bug_shows_both_facts_or_why_it_waits(t):
         ("reply_before_durable_1", "disk held"),
         ("snapshot_rolls_back_1", "isolate n3"),
         ("no_noop_2", "elect n2"),
-        ("commit_old_term_4", "crash"),
+        ("commit_old_term_4", "drop all"),
         ("probe_stuck_2", "installed"),
         ("sole_voter_keeps_term_1", "step_down n1"),
         ("pre_vote_clears_vote_2", "forgets its vote"),

@@ -213,8 +213,8 @@ def test_an_arrow_says_if_the_gap_above_it_is_its_flight(t):
 
 
 @pytest.mark.parametrize("fault", ["", "isolate n3", "link n1 -> n3 loss 100%"])
-def test_a_note_and_a_heal_of_nothing_are_no_causes(t, fault):
+def test_a_note_and_a_needless_fault_are_no_causes(t, fault):
     needs_bugs(t)
     text = text_of(t, FORGOTTEN.replace("cut ", f'{fault}\nheal\nnote n1 "Look"\ncut '))
-    assert "• led to the failure" in text and "   n1: Look" in text, text
-    assert ("• healed all" if fault else "═  healed all") in text, text
+    assert "• connected with the failure" in text and "   n1: Look" in text, text
+    assert "═  healed all" in text, text

@@ -38,7 +38,7 @@ def test_a_reason_names_what_has_decided(t, request, name):
     script, said, unsaid = REASONS[name]
     if "; bug " in script:
         request.getfixturevalue("planted_bugs")
-    reason = reasons_of(t, script)
+    reason = reasons_of(t, script, "-q")  # reruns would clear some faults
     assert reason and all(x in reason for x in said), reason
     assert not any(x in reason for x in unsaid), reason
 

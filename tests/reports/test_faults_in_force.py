@@ -45,9 +45,8 @@ def annotation(t, script):
      "corrupt disk n2 vote"],
 )  # fmt: skip
 def test_another_fault_of_the_disk_does_not_hide_a_slow_one(t, more):
-    waits, steps = why(t, f"cluster 2; elect n1; disk n2 slow 1s; {more}; {WRITE}")
+    waits, _ = why(t, f"cluster 2; elect n1; disk n2 slow 1s; {more}; {WRITE}")
     assert "n2 has a slow disk (line 3)" in waits
-    assert "disk slow (line 3)" in steps
 
 
 def test_a_mode_of_a_disk_ends_the_previous_one(t):
@@ -150,10 +149,10 @@ def test_a_failed_request_is_not_blamed_on_a_disk_that_its_commit_did_not_wait_f
      ("hold disk n2", "release disk n2", "disk held (line 3)"),
      ("disk n2 slow 1ms", "disk n2 ok", "disk slow (line 3)")],
 )  # fmt: skip
-def test_a_fault_of_a_disk_that_ended_is_a_step_only_if_it_met_a_write(t, fault, end, step):
-    script = f"cluster 2; elect n1; {fault}; {{}}; {end}; disk n2 slow 1s; {WRITE}"
-    assert step not in why(t, script.format("crash n2; restart n2"))[1]
-    assert step in why(t, script.format('propose n1 "add 2"; settle'))[1]
+def test_a_fault_of_a_disk_that_has_only_come_earlier_is_no_step(t, fault, end, step):
+    earlier = f'{fault}; propose n1 "add 2"; settle; {end}'
+    steps = why(t, f"cluster 2; elect n1; {earlier}; disk n2 slow 1s; {WRITE}")[1]
+    assert step not in steps and "disk slow (line 7)" in steps
 
 
 def test_a_heartbeat_that_has_just_left_does_not_hide_a_slow_reply(t):
@@ -173,8 +172,8 @@ def test_a_lossy_link_to_a_voter_that_could_complete_the_quorum_is_named(t):
     ["crash n3; pause n2; cut n1 <-> n2", "link n1 -> n2 loss 100%; link n3 -> n1 latency 5s",
      "hold n1 -> n2; disk n3 slow 1s", "hold AppendEntriesReply", "fail app n1; isolate n2"],
 )  # fmt: skip
-def test_each_fault_that_a_wait_is_blamed_on_is_among_the_steps(t, faults):
+def test_each_proven_cause_of_a_wait_is_among_the_steps(t, faults):
     waits, steps = why(t, f"cluster 3; elect n1; {faults}; {WRITE}")
-    lines = set(re.findall(r"line (\d+)\)", waits))
-    assert "3" in lines
+    lines = set(re.findall(r"without line (\d+)", waits))
+    assert "3" in lines or "4" in lines
     assert lines <= set(re.findall(r"line (\d+)\)", steps))

@@ -375,7 +375,9 @@ def test_a_report_accounts_for_a_voter_that_would_not_complete_the_quorum(t):
         'cluster 5; elect n1; partition n1 n2 | n3 n4 n5; crash n2; propose n1 "add 3" as w; '
         "settle; expect w ok"
     )
-    t.wavetank("run", write(t, script)).expect(1, out=["n2 is down (line 4)", "(cut, line 3)"])
+    path = write(t, script)
+    t.wavetank("run", "-q", path).expect(1, out=["n2 is down (line 4)", "(cut, line 3)"])
+    t.wavetank("run", path).expect(1, out="It passes without line 3.", not_out="line 4")
 
 
 def test_the_debugger_lists_the_legs_that_a_reason_has_summed_up(t):

@@ -113,7 +113,8 @@ def reason_of(t, script, *options):
     name = t.write("x.scenario", script.replace("; ", "\n") + "\n")
     report = t.wavetank("run", *options, name).expect(1).out
     check_none(checker.problems(built("tests/print_claims"), [t.path("out/json/x.trace.jsonl")]))
-    return next(x for x in report.split("\n\n") if x.startswith("Why it"))
+    reason = next(x for x in report.split("\n\n") if x.startswith("Why it"))
+    return reason.partition("\nIt passes without")[0]
 
 
 @pytest.mark.parametrize("name", REASONS)

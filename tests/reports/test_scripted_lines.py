@@ -53,7 +53,7 @@ def test_a_correct_engine_is_not_accused_of_what_the_scenario_ordered(t, name, e
 @pytest.mark.parametrize("name", ON_THE_CORE)
 def test_the_reason_names_the_line(t, name):
     script, line, words = ON_THE_CORE[name]
-    check_reason(report(t, script), line, words)
+    check_reason(report(t, script, "-q"), line, words)  # reruns would clear some faults
 
 
 def test_a_fault_is_not_named_when_only_a_delivery_is_missing(t):
@@ -76,7 +76,8 @@ def test_without_a_guilty_step_only_verbose_has_steps(t):
     script = f'cluster 3; elect n1; {WRITE}; converge; cut n1 -> n3; read n3 "get" as r; settle; '
     short = report(t, script + "expect r ok", columns="80")
     headings = re.findall(r"^[A-Z].*", short, re.MULTILINE)
-    assert headings == ["Why it failed", "What would make it hold", "What next"]
+    proof = "It passes without line 5."
+    assert headings == ["Why it failed", proof, "What would make it hold", "What next"]
     assert fits(short)
     assert "How it came to this" in report(t, script + "expect r ok", "--verbose")
 

@@ -27,9 +27,9 @@ typedef enum trace_proof_kind {
 
 /* Almost every edit shifts the random numbers, so a line can matter by luck. */
 typedef enum trace_proof_reach {
-    TRACE_FOR_OTHER_SEEDS,   /* each of them shows the same */
+    TRACE_FOR_OTHER_SEEDS,    /* each of them shows the same */
     TRACE_SHOWN_FOR_ITS_SEED, /* other seeds have not confirmed that each cause is needed */
-    TRACE_NEEDS_ITS_SEED,    /* with some other seed, the causes bring no such violation */
+    TRACE_NEEDS_ITS_SEED,     /* with some other seed, the causes bring no such violation */
 } trace_proof_reach;
 
 typedef struct trace_cause {

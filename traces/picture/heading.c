@@ -506,7 +506,7 @@ static void draw_legend(page *p, int32_t y)
         p->legend & LOADS_SHOW_OUTAGE ? "red bar: the client is not served" : NULL,
         p->legend & LOADS_SHOW_STOP ? "bar at a line's end: it waits" : NULL,
         p->legend & LOADS_SHOW_RESUMED ? "ring: it was sent earlier" : NULL,
-        p->has_pale ? "faint: not connected with the failure" : NULL,
+        p->has_pale ? "faint: unconnected to the failure" : NULL,
     };
     const char *joined = NULL;
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {

@@ -17,10 +17,9 @@ static void put_enough(const trace_proof *proof, sim_text *out)
     else if (proof->causes_n == all)
         sim_text_format(out, "It needs each of its %" PRIu32 " faults", all);
     else
-        sim_text_format(out,
-                        "It fails in the same way with only %" PRIu32 " of its %" PRIu32
-                        " faults",
-                        proof->causes_n, all);
+        sim_text_format(
+            out, "It fails in the same way with only %" PRIu32 " of its %" PRIu32 " faults",
+            proof->causes_n, all);
 }
 
 /* "line 8", or with its repair "lines 8 and 10". */

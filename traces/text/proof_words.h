@@ -9,7 +9,8 @@
 #include "traces/model/proof.h"
 #include "traces/waiting/waiting.h"
 
-/* Appends the whole sentence with the numbers of the lines, for a reader who sees the script. */
+/* Appends the whole sentence with the numbers of the lines, for a reader who sees the script.
+ */
 void trace_put_proof(const trace_proof *proof, sim_text *out);
 /* Appends the paragraph about the failure at this seq, if there is one, with the shortest form.
  * It quotes the causes that the reason does not show.  `why` may be NULL. */

@@ -496,7 +496,8 @@ const char *wait_as_clause(inquiry *q, const trace_waiting_line *sentence)
                        (int)strlen(text) - 2, text + 1);
 }
 
-static bool shows_only_cleared_lines(const trace_proof *proof, const trace_waiting_line *sentence)
+static bool shows_only_cleared_lines(const trace_proof *proof,
+                                     const trace_waiting_line *sentence)
 {
     for (uint32_t i = 0; i < sentence->shown_n; i++)
         if (!trace_proof_clears(proof, sentence->shown[i]))

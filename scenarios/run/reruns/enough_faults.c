@@ -1,8 +1,9 @@
 /* enough_faults.c - finds faults that are enough for a violation, by delta debugging.
  *
- * Of eight faults, it deletes all, then each half, each quarter and each single one.  A deletion
- * stays if the same rule is still violated.  Other seeds then show whether the remaining faults
- * are needed for what they do, or only for how they shift the random numbers. */
+ * Of eight faults, it deletes all, then each half, each quarter and each single one.  A
+ * deletion stays if the same rule is still violated.  Other seeds then show whether the
+ * remaining faults are needed for what they do, or only for how they shift the random numbers.
+ */
 #include "scenarios/run/reruns/proof_trials.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
@@ -82,7 +83,8 @@ static void try_other_seeds(prover *p, remainder *r)
 {
     uint32_t failing = 0;
     for (uint32_t i = 0; i < TRACE_PROOF_SEEDS; i++) {
-        const proof_end end = proof_try_tolerantly(p, r->is_gone, rerun_seed_besides(p->seed, i));
+        const proof_end end =
+            proof_try_tolerantly(p, r->is_gone, rerun_seed_besides(p->seed, i));
         if (end == PROOF_UNKNOWN)
             return;
         failing += end == PROOF_FAILS_ALIKE;

@@ -7,7 +7,8 @@
  *
  * A violation and a failed line need different proofs.  A violation that is still there is the
  * same one, so faults are deleted for as long as it stays.  But a line can fail for many
- * reasons, even in an empty script.  So there, only a pass of the whole scenario proves a cause.
+ * reasons, even in an empty script.  So there, only a pass of the whole scenario proves a
+ * cause.
  *
  * The budget counts events, so the result depends only on the scenario, the overrides and the
  * engine.  That runs in the caller's process; see tools/wavetank/io/isolated_reruns.h. */

@@ -228,7 +228,8 @@ void proof_set_cleared(const prover *p, const bool *is_gone)
 {
     trace_proof *out = p->out;
     out->cleared_n = 0;
-    for (uint32_t line = 1; line < p->lines.n && out->cleared_n < TRACE_CLEARED_LINES_MAX; line++)
+    for (uint32_t line = 1; line < p->lines.n && out->cleared_n < TRACE_CLEARED_LINES_MAX;
+         line++)
         if (is_gone[line] || fault_lines_is_left_over(&p->lines, is_gone, line))
             out->cleared[out->cleared_n++] = line;
 }

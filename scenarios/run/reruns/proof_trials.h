@@ -1,6 +1,7 @@
 /* proof_trials.h - the runs of a proof (proof.h): the failed scenario without some lines.
  *
- * A set of lines is an array by line, of `lines.n` elements.  In these files, `p` is the prover.
+ * A set of lines is an array by line, of `lines.n` elements.  In these files, `p` is the
+ * prover.
  */
 #ifndef SCENARIOS_RUN_RERUNS_PROOF_TRIALS_H
 #define SCENARIOS_RUN_RERUNS_PROOF_TRIALS_H

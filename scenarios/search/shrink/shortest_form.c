@@ -10,8 +10,8 @@
 enum {
     LONG_STEPS = 20,
     LONG_EVENTS = 500,
-    EFFORT = 250000,      /* in events */
-    RUNS_MIN = 10,        /* of the original's length, that the effort must allow */
+    EFFORT = 250000, /* in events */
+    RUNS_MIN = 10,   /* of the original's length, that the effort must allow */
     SHOWN_COMMANDS_MAX = 12,
 };
 
@@ -49,6 +49,7 @@ void search_find_shortest_form(const scenario *s, const scenario_overrides *over
                                              .effort = EFFORT,
                                              .improved = take,
                                              .self = &shortest,
+                                             .keeps_titles = true,
                                              .removes_luck = true});
     cost->events += EFFORT;
     const uint32_t commands = search_count_commands(shortest.at);

@@ -16,12 +16,12 @@ enum {
 
 typedef struct failure_view { /* all zero for a run without a failure */
     uint64_t seq;
-    bool has_failed;      /* false for a run that is only stuck, or a recording that ends */
-    const char *heading;  /* "Why it waits"; NULL if there is nothing to add to the event */
-    sim_text reason;      /* lines */
-    size_t essential_len; /* its lines up to the last one with "!", which are never cut */
+    bool has_failed;          /* false for a run that is only stuck, or a recording that ends */
+    const char *heading;      /* "Why it waits"; NULL if there is nothing to add to the event */
+    sim_text reason;          /* lines */
+    size_t essential_len;     /* its lines up to the last one with "!", which are never cut */
     const trace_proof *proof; /* of this failure, or NULL */
-    uint8_t *marks;       /* FAILURE_ bits by seq, or NULL */
+    uint8_t *marks;           /* FAILURE_ bits by seq, or NULL */
     uint64_t pins[FAILURE_PINS_MAX];   /* the most important one first */
     uint32_t lines[FAILURE_LINES_MAX]; /* of the script: the causes, or those of the reason */
     sim_id nodes[SIM_NODES_MAX];       /* that the failed line names, and then the reason */
