@@ -1,4 +1,5 @@
 // page_verdicts.mjs WAVETANK.wasm FILE… - prints what a page says about each scenario, as JSON.
+// With RERUNS in the environment, that includes the report after the reruns.
 import fs from 'fs';
 
 const [wasm, ...files] = process.argv.slice(2);
@@ -9,6 +10,7 @@ for (const file of files) {
     const first = wavetank.run(job);
     for (const combination of first.combinations ?? ['']) {
         const { run, report, idle } = combination === (first.combination ?? '') ? first : wavetank.run({ ...job, combination });
-        console.log(JSON.stringify({ file, combination, result: run?.result ?? 'mistakes', why: run?.why, report, idle }));
+        const rerun = process.env.RERUNS && wavetank.reruns().report;
+        console.log(JSON.stringify({ file, combination, result: run?.result ?? 'mistakes', why: run?.why, report, idle, causes: run?.causes, rerun }));
     }
 }

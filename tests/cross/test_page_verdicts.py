@@ -63,3 +63,16 @@ def test_spoiled_scenarios_fail_alike_in_both(t):
     answers = compare(t, [t.write(f"s{i}.scenario", text) for i, text in enumerate(spoiled)])
     failed = [answer for answer in answers if answer["result"] not in ("passed", "mistakes")]
     assert len(failed) >= 100 and sum("idle" in answer for answer in failed) >= 5
+
+
+def test_the_causes_and_the_shortest_form_are_those_of_run(t, monkeypatch):
+    monkeypatch.setenv("RERUNS", "1")
+    examples = Path(ROOT, "docs/examples")
+    names = ["stale_read.scenario", "stuck.scenario"]
+    files = [t.write(name, (examples / name).read_text("utf-8")) for name in names]
+    stale, stuck = compare(t, files)
+    assert stale["causes"] == "It fails in the same way with only 1 of its 5 faults: line 21.\n"
+    assert "Shortest form" in stale["rerun"] and stuck["causes"] in stuck["rerun"]
+    for answer in stale, stuck:
+        report = answer["rerun"].replace("page.scenario", answer["file"])
+        t.wavetank("run", "--verbose", answer["file"]).expect(1, out=report)

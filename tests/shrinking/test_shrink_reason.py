@@ -77,3 +77,25 @@ def test_a_library_keeps_the_heartbeats_that_the_core_does_not_need(t: Case) -> 
     broken = python_library(t, "broken", WAITS_FOR_ALL)
     shrink(t, ONE_IS_MISSING.replace("expect", "heartbeat n1\nsettle\nexpect"), *broken)
     assert "heartbeat n1" in t.read(RESULT)
+
+
+def history(rounds: int) -> str:
+    """Elections and writes that have nothing to do with the failure."""
+    steps = 'elect n2\npropose n2 "add 1"\nconverge\nelect n1\npropose n1 "add 2"\nconverge\n'
+    return f'cluster 3\n{steps * rounds}isolate n3\npropose n1 "add 1" as w\nsettle\n'
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("condition", ["n3 has w", "logs equal", "n3.last == n1.last"])
+def test_a_number_that_the_condition_does_not_name_may_change(t: Case, condition: str) -> None:
+    assert UNVERIFIED not in shrink(t, f"{history(2)}expect {condition}\n")
+    assert t.read(RESULT).count("  propose ") <= 1 and "  isolate " in t.read(RESULT)
+    assert "  elect " not in t.read(RESULT)
+
+
+@pytest.mark.parametrize(("term", "matches"), [("N", True), ("1", True), ("7", False)])
+def test_a_stored_cause_with_its_numbers_still_matches(t: Case, term: str, matches: bool) -> None:
+    cause = f"failed expectation: healed: expected n1 term 2, found n1 term {term}"
+    t.write("kept/x.scenario", f"cluster 3\nelect n1\nexpect n1 term 2\n# Cause for --known: {cause}\n")
+    said = t.wavetank("fuzz", "--seeds", "1..1", "--known", "kept").expect(0).err
+    assert ("shows no finding" not in said) == matches, said

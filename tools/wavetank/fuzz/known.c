@@ -77,7 +77,8 @@ static bool records_failure(const char *source, const search_verdict *failure)
 static bool records_unmet_line(const char *source, const search_verdict *failure)
 {
     for (cause_record record; cause_record_next(&source, &record);)
-        if (failure->result == VERDICT_UNMET && cause_record_has(&record, failure->cause))
+        if (failure->result == VERDICT_UNMET && (cause_record_has(&record, failure->cause) ||
+                                                 cause_record_is_split(&record, failure)))
             return true;
     return false;
 }
