@@ -2,6 +2,7 @@
 #include "scenarios/run/reruns/proof.h"
 #include "scenarios/run/reruns/candidates.h"
 #include "scenarios/run/reruns/proof_trials.h"
+#include "traces/model/typed_fields.h"
 
 #include <string.h>
 
@@ -9,6 +10,8 @@ uint64_t rerun_failure_to_prove(const trace *t)
 {
     if (trace_is_recording(t) || !t->complete || t->header.unrepeatable ||
         t->events_n != t->footer.events)
+        return 0;
+    if (trace_engine_failure(t)) /* a rerun would crash or hang again */
         return 0;
     if (!t->violated)
         return sim_equals(t->footer.result, "failed") ? trace_failing_seq(t) : 0;
