@@ -150,7 +150,7 @@ def test_a_failed_request_is_not_blamed_on_a_disk_that_its_commit_did_not_wait_f
      ("disk n2 slow 1ms", "disk n2 ok", "disk slow (line 3)")],
 )  # fmt: skip
 def test_a_fault_of_a_disk_that_has_only_come_earlier_is_no_step(t, fault, end, step):
-    earlier = f'{fault}; propose n1 "add 2"; settle; {end}'
+    earlier = f'{fault}; propose n1 "add 2"; advance 20ms; {end}'
     steps = why(t, f"cluster 2; elect n1; {earlier}; disk n2 slow 1s; {WRITE}")[1]
     assert step not in steps and "disk slow (line 7)" in steps
 

@@ -17,7 +17,8 @@ MARKS = {"native": [], "etcd.so": [pytest.mark.slow], "hashicorp.so": [pytest.ma
 @pytest.mark.parametrize("name", [pytest.param(x, marks=MARKS[CASES[x][1]]) for x in CASES])
 def test_a_reason_cites_exactly_these_lines(t, name):
     script, engine, lines, words = CASES[name]
-    told = reason_lines(t, script, engine)
+    out = t.wavetank("run", "-q", *engine_options(engine), write(t, script)).out
+    told = re.search(r"^Why it \w+\n((?:  .*\n)+)", out, re.MULTILINE)[1]
     assert cited_lines(told) == lines and words in told, told
     rows = [line for line in told.splitlines() if line.startswith("    ")]
     assert all(row.count("; ") + row.count(": ") <= 1 for row in rows), told

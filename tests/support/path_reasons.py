@@ -22,8 +22,9 @@ def debug(t, script, keys, engine="native"):
 
 
 def reason_lines(t, script, engine="native"):
-    """As the events alone give it, without reruns."""
-    out = t.wavetank("run", "-q", "--no-trace", *engine_options(engine), write(t, script)).out
+    """As a replay gives it."""
+    last = re.findall(r"^event (\d+) of", debug(t, script, "f\n", engine), re.MULTILINE)[-1]
+    out = t.wavetank("replay", *engine_options(engine), "--at", last, "x.scenario").out
     return re.search(r"^Why it \w+\n((?:  .*\n)+)", out, re.MULTILINE)[1]
 
 

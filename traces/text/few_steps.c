@@ -2,6 +2,7 @@
 #include "traces/text/few_steps.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/proof.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -78,11 +79,14 @@ static void try_step(selection *s, uint64_t step, size_t lines_max)
     s->is_shown[step] = lines_of(s) <= lines_max;
 }
 
+/* A report that lists the causes of its violation has set the scene with them. */
 static void add_context(const trace *t, selection *s)
 {
+    const trace_proof *proof = trace_proof_of(t, s->d->failure);
+    const bool lists_causes = proof && proof->kind == TRACE_FAILS_WITH_ONLY && proof->causes_n;
     uint64_t order[TRACE_REPORT_STEPS_MAX];
     const uint32_t n = order_by_nearness(t, s->d, order);
-    const size_t least = lines_of(s) + CONTEXT_LINES_MIN;
+    const size_t least = lines_of(s) + (lists_causes ? 0 : CONTEXT_LINES_MIN);
     for (uint32_t i = 0; i < n; i++)
         try_step(s, order[i], least > LINES_MAX ? least : LINES_MAX);
 }
