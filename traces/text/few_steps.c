@@ -1,5 +1,6 @@
 /* few_steps.c - see few_steps.h. */
 #include "traces/text/few_steps.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
 #include "traces/model/proof.h"
@@ -86,9 +87,10 @@ static void add_context(const trace *t, selection *s)
     const bool lists_causes = proof && proof->kind == TRACE_FAILS_WITH_ONLY && proof->causes_n;
     uint64_t order[TRACE_REPORT_STEPS_MAX];
     const uint32_t n = order_by_nearness(t, s->d, order);
-    const size_t least = lines_of(s) + (lists_causes ? 0 : CONTEXT_LINES_MIN);
+    const size_t lines_max = lists_causes ? LINES_MAX - CONTEXT_LINES_MIN
+                                          : sim_max(lines_of(s) + CONTEXT_LINES_MIN, LINES_MAX);
     for (uint32_t i = 0; i < n; i++)
-        try_step(s, order[i], least > LINES_MAX ? least : LINES_MAX);
+        try_step(s, order[i], lines_max);
 }
 
 /* What a library does wrong after a storage error makes no sense without that step. */
