@@ -34,7 +34,7 @@ def test_the_paragraph_follows_why_it_waits_and_is_left_out_when_empty(t: Case) 
     t.write("wrong.scenario", CASES["a wrong value"][0])
     for arguments in [], ["--verbose"], ["--keep-going"], ["--junit", "x.xml"]:
         out = t.wavetank("run", *arguments, "x.scenario").expect(1).out
-        assert re.search(rf"\nWhy it failed\n(  .*\n)+\n{HEADING}\n", out), out
+        assert re.search(rf"\nWhy it failed\n(  .*\n)+It passes .*\n\n{HEADING}\n", out), out
     assert ITS_CHANGES[0] in t.read("x.xml")
     t.wavetank("run", "wrong.scenario").expect(1, not_out=HEADING)
 

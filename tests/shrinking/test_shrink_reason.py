@@ -93,9 +93,10 @@ def test_a_number_that_the_condition_does_not_name_may_change(t: Case, condition
     assert "  elect " not in t.read(RESULT)
 
 
-@pytest.mark.parametrize(("term", "matches"), [("N", True), ("1", True), ("7", False)])
-def test_a_stored_cause_with_its_numbers_still_matches(t: Case, term: str, matches: bool) -> None:
-    cause = f"failed expectation: healed: expected n1 term 2, found n1 term {term}"
-    t.write("kept/x.scenario", f"cluster 3\nelect n1\nexpect n1 term 2\n# Cause for --known: {cause}\n")
+@pytest.mark.parametrize(("entry", "matches"), [("N@N", True), ("2@1", True), ("7@1", False)])
+def test_a_stored_cause_with_its_numbers_still_matches(t: Case, entry: str, matches: bool) -> None:
+    cause = f"failed expectation: healed: expected n3 has w, found n3 lacks w ({entry})"
+    text = 'cluster 3\nelect n1\npropose n1 "add 1" as w\nexpect n3 has w\n'
+    t.write("kept/x.scenario", f"{text}# Cause for --known: {cause}\n")
     said = t.wavetank("fuzz", "--seeds", "1..1", "--known", "kept").expect(0).err
     assert ("shows no finding" not in said) == matches, said

@@ -26,7 +26,5 @@ bool rerun_may_prove(const scenario *s, const trace *t);
  * the engine is called, so in shared memory it outlives a crash.  Adds to *cost. */
 void rerun_prove(const scenario *s, const scenario_overrides *over, const trace *t,
                  rerun_cost *cost, trace_proof *out);
-/* Appends the text with an N in the place of each number that is no part of a name. */
-void rerun_put_without_numbers(const char *text, sim_text *out);
 
 #endif

@@ -2,13 +2,13 @@
 #include "scenarios/run/reruns/proof_trials.h"
 #include "scenarios/lang/idle_lines.h"
 #include "scenarios/lang/stepper.h"
+#include "scenarios/run/found_numbers.h"
 #include "scenarios/run/judgment.h"
 #include "scenarios/run/step_watch.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/model/violations.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 enum {
@@ -83,25 +83,10 @@ static bool play(const scenario *s, scenario_overrides over, watcher *w,
     return passes;
 }
 
-void rerun_put_without_numbers(const char *text, sim_text *out)
-{
-    sim_text_put(out, "");
-    bool is_in_name = false;
-    while (*text) {
-        if (isdigit((unsigned char)*text) && !is_in_name) {
-            sim_text_char(out, 'N');
-            text += strspn(text, "0123456789");
-            continue;
-        }
-        is_in_name = isalnum((unsigned char)*text) || *text == '_';
-        sim_text_char(out, *text++);
-    }
-}
-
 static void put_found(const scenario_outcome *outcome, sim_text *out)
 {
-    rerun_put_without_numbers(
-        trace_or_empty(outcome->actual ? outcome->actual : outcome->where.text), out);
+    const char *found = outcome->actual ? outcome->actual : outcome->where.text;
+    run_put_without_numbers(trace_or_empty(found), /*condition=*/"", out);
 }
 
 static bool is_on_library(const prover *p)

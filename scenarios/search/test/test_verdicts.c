@@ -197,8 +197,6 @@ START_TEST(an_unmet_scenario_is_described_by_its_first_failure)
     const char *text = "cluster 3\nelect n1\nexpect n1 term 2\ncrash n2 n3\nexpect n2 leader\n";
     search_judge(&(search_trial){.text = text, .keep_going = true}, &v);
     ck_assert_str_eq(v.cause,
-                     "failed expectation: under faults: expected n1 term 2, found n1 term N");
-    ck_assert_str_eq(v.former_cause,
                      "failed expectation: under faults: expected n1 term 2, found n1 term 1");
     ck_assert_str_eq(v.subject, "term");
     ck_assert_uint_eq(v.line, 3);
