@@ -1,7 +1,9 @@
 /* few_steps.c - see few_steps.h. */
 #include "traces/text/few_steps.h"
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "traces/faults.h"
+#include "traces/model/proof.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -70,28 +72,25 @@ static uint32_t order_by_nearness(const trace *t, const trace_dependencies *d, u
 }
 
 /* Shows the step if all of them then take at most lines_max lines. */
-static bool try_step(selection *s, uint64_t step, size_t lines_max)
+static void try_step(selection *s, uint64_t step, size_t lines_max)
 {
     if (s->is_shown[step])
-        return false;
+        return;
     s->is_shown[step] = true;
     s->is_shown[step] = lines_of(s) <= lines_max;
-    return s->is_shown[step];
 }
 
-/* Steps of one line come first: they are the crashes, cuts and held disks that set the scene.
- * For an awaited request, "Why it waits" has named these already. */
+/* A report that lists the causes of its violation has set the scene with them. */
 static void add_context(const trace *t, selection *s)
 {
+    const trace_proof *proof = trace_proof_of(t, s->d->failure);
+    const bool lists_causes = proof && proof->kind == TRACE_FAILS_WITH_ONLY && proof->causes_n;
     uint64_t order[TRACE_REPORT_STEPS_MAX];
     const uint32_t n = order_by_nearness(t, s->d, order);
-    const size_t marked_lines = lines_of(s);
-    const size_t least = marked_lines + CONTEXT_LINES_MIN;
-    size_t faults = 0;
-    for (uint32_t i = 0; i < n && !s->d->handling_n && faults < CONTEXT_LINES_MIN; i++)
-        faults += try_step(s, order[i], marked_lines + faults + 1);
+    const size_t lines_max = lists_causes ? LINES_MAX - CONTEXT_LINES_MIN
+                                          : sim_max(lines_of(s) + CONTEXT_LINES_MIN, LINES_MAX);
     for (uint32_t i = 0; i < n; i++)
-        try_step(s, order[i], least > LINES_MAX ? least : LINES_MAX);
+        try_step(s, order[i], lines_max);
 }
 
 /* What a library does wrong after a storage error makes no sense without that step. */

@@ -251,7 +251,7 @@ const cmd cmd_shrink = {
         "found/NAME-shrunk.scenario. The original is not changed. A trace gives its "
         "scenario, with the settings of its run.\n\n"
         "The short scenario has the same failure signature and severity. A failed expectation "
-        "keeps its expected and its actual value, and its reason: what makes the original "
+        "keeps the values that its condition names, and its reason: what makes the original "
         "line hold must still make it hold. If nothing is known to, shrink keeps the reasons "
         "that the report gives, and says that the reason could not be verified. The result "
         "records its failure signature, for --known. Shrinking has a limit of events, and "

@@ -80,7 +80,8 @@ static void compare_with(comparison *c, const rerun_variant *core)
     sim_text step = sim_text_of("");
     if (c->passes) {
         c->depends_on_seed = fails_with_other_seed(c, core);
-        (void)trace_parting_put(passing.trace, c->ran->trace, &step);
+        if (!c->ran->outcome.engine_failed && !c->ran->trace->violated)
+            (void)trace_parting_put(passing.trace, c->ran->trace, &step);
     }
     if (step.len < sizeof c->step)
         memcpy(c->step, step.at, step.len);
@@ -131,18 +132,11 @@ static bool is_suspect(const scenario *failed, const trace *t)
     return has_guilty_step;
 }
 
-/* A violation or a crash is the library's own failure, whatever the built-in Raft does. */
-static bool has_failed_line(const run *ran)
-{
-    const scenario_outcome *outcome = &ran->outcome;
-    return outcome->line && !outcome->not_applicable && !outcome->engine_failed &&
-           !ran->trace->violated;
-}
-
 bool run_put_comparison(const run_settings *s, const scenario *failed, const run *ran,
                         sim_text *out)
 {
-    if (sim_engine_is_built_in(scenario_config(failed)->engine) || !has_failed_line(ran))
+    const bool has_failed = ran->outcome.line && !ran->outcome.not_applicable;
+    if (sim_engine_is_built_in(scenario_config(failed)->engine) || !has_failed)
         return false;
     /* A forged message can make the built-in core abort, so its runs get a process. */
     comparison c = {.failed = failed, .over = &s->over, .ran = ran};

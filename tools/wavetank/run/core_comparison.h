@@ -1,4 +1,4 @@
-/* core_comparison.h - says above a library's failed line that the scenario passes on the
+/* core_comparison.h - says above a library's failure that the scenario passes on the
  * built-in Raft, and where the two runs part (traces/parting/parting.h). */
 #ifndef TOOLS_RUN_CORE_COMPARISON_H
 #define TOOLS_RUN_CORE_COMPARISON_H
