@@ -43,6 +43,8 @@ def test_the_order_of_keys_changes_nothing(t, name, order):
         lambda records: "[\n" + ",\n".join(map(json.dumps, records)) + "\n]\n",
         lambda records: "\n".join(json.dumps(x, indent=2) for x in records),
         lambda records: json.dumps({"hits": records}, indent=1),
+        lambda records: "$ cat export.json\n" + json.dumps(records, indent=2),
+        lambda records: json.dumps(records, indent=2).split("\n", 3)[3],
     ],
 )
 def test_json_without_a_line_for_each_record_is_refused(t, layout):

@@ -191,11 +191,44 @@ def test_a_picture_names_a_kind_of_fault_once(t):
     assert "caused by the cut (line 6) and the cut (line 7)" in summary(t, text)
 
 
-def test_a_reply_has_waited_for_the_disk_since_its_own_request(t):
+def test_a_reply_to_a_later_request_does_not_seem_to_time_the_disk(t):
     lines = 'converge\ncrash n3\ndisk n2 slow 120ms\npropose n1 "add 1" as w\nadvance 300ms\n'
     told = story(t, LED + lines + "restart n3\nadvance 300ms\n")
     # The reply to a heartbeat arrives first.  That heartbeat came 50 ms after the write began.
-    assert re.search(r"heartbeat T1.*\n.*waited 6\dms for the disk", told), told
+    assert re.search(r"heartbeat T1.*\n.*\(waited for the disk\)", told), told
+    assert "the disk of n2 is slow (120ms for each write)" in told
+
+
+def test_a_commit_names_a_quorum_that_its_arrow_does_not_show(t):
+    lines = 'propose n1 "add 1"\nsettle until n2 last 2\ncrash n1\nadvance 1s\n'
+    assert re.search(r"match 3 \(quorum n. n. n.\) · ", story(t, "cluster 5\nelect n1\n" + lines))
+    assert "quorum" not in story(t, LED + lines)
+
+
+def test_the_pre_vote_that_lets_a_winner_stand_is_drawn(t):
+    lines = "elect n1\ncut n1 -> n2\nadvance 1s\ncrash n1\nadvance 1s\n"
+    told = story(t, "cluster 3\noption pre_vote on\n" + lines)
+    assert told.rindex("denied") < told.index("pre-vote granted") < told.index("RequestVote n2")
+    assert "keeps its term and its log" not in told  # of the last heartbeat before the crash
+
+
+def test_each_loss_to_a_node_that_is_down_is_counted(t):
+    lines = 'crash n2 n3\npropose n1 "add 1"\nadvance 1s\nrestart n2 n3\nconverge\n'
+    more = re.search(r"n1 → n2 n3 .* node is down \((\d+) more", story(t, LED + lines))[1]
+    t.wavetank("run", "-q", "a.scenario").expect(0)
+    assert 2 + int(more) == t.read("out/json/a.trace.jsonl").count('"reason":"crashed"') > 20
+
+
+def test_a_refusal_is_followed_by_its_catch_up(t):
+    told = story(t, "cluster 3\nspare n4\nelect n1\nadd n4\nadvance 1s\n")
+    assert told.index("log is empty") < told.index("n4 appends 1@1") < told.index('writes "add n4"')
+
+
+@pytest.mark.parametrize(("verb", "noun"), [("ignore", "ignored"), ("refuse", "refused")])
+def test_an_outage_names_a_rule_that_catches_votes(t, verb, noun):
+    text = f'{LED}load "add 1" every 50ms\n{verb} RequestVote "no"\ncrash n1\nadvance 1s\n'
+    told = summary(t, text + "release RequestVote\nadvance 1s\n")
+    assert f"the crash of n1 (line 5) and {noun} messages (line 4)" in told
 
 
 def test_an_outage_names_the_rule_that_costs_the_leader_its_office(t):

@@ -95,6 +95,21 @@ bool json_log_is_document(log_span start)
     return true;
 }
 
+bool json_log_is_lone_message(log_span line)
+{
+    const size_t quote = skip_spaces(line, 0);
+    if (quote == line.len || line.at[quote] != '"')
+        return false;
+    const log_span rest = {line.at + quote + 1, line.len - quote - 1};
+    for (size_t i = 0; i < KEYS_N; i++) {
+        const size_t len = strlen(keys[i].key);
+        if ((keys[i].meaning == MESSAGE || keys[i].meaning == ENVELOPE) && rest.len > len &&
+            memcmp(rest.at, keys[i].key, len) == 0 && rest.at[len] == '"')
+            return true;
+    }
+    return false;
+}
+
 /* Writes a value as Go's %+v does. */
 static void put_value(const sim_json *value, sim_text *out)
 {

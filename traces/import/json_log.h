@@ -24,5 +24,7 @@ bool json_log_flatten(log_span object, const char *server_field, sim_arena *aren
 /* Whether a file that begins with this text is a JSON array, or JSON with a line for each key.
  * A pattern would read only parts of its records. */
 bool json_log_is_document(log_span start);
+/* Whether the line begins with the key of a record's message, as in indented JSON. */
+bool json_log_is_lone_message(log_span line);
 
 #endif

@@ -81,6 +81,22 @@ static bool check_for_binary(scanner *s, log_span line)
     return true;
 }
 
+static const sim_decode_error document = {
+    .text = "this is a JSON array or indented JSON, and a log has one record in each line",
+    .hint = "convert an array with: jq -c '.[]', and other records with: jq -c ."};
+
+/* A log may dump indented JSON.  But if a pattern fits a message in that, it is a record whose
+ * time and other fields are in other lines. */
+static bool match_line(scanner *s, log_span line)
+{
+    const size_t facts_before = s->import->facts.n;
+    if (!log_match_line(s->import, line))
+        return false;
+    if (s->import->facts.n > facts_before && json_log_is_lone_message(line))
+        return abandon(s, s->file->lines, &document);
+    return true;
+}
+
 static bool take_line(scanner *s, log_span line)
 {
     s->file->lines++;
@@ -101,7 +117,7 @@ static bool take_line(scanner *s, log_span line)
     if (s->follows_cut)
         line = cut_lines_whole_words(line);
     if (line.len <= LOG_LINE_BYTES_MAX)
-        return log_match_line(s->import, line);
+        return match_line(s, line);
     s->import->result.too_long++;
     if (s->import->result.too_long == 1)
         log_warn(s->import,
@@ -113,9 +129,6 @@ static bool take_line(scanner *s, log_span line)
 
 static bool take_text(scanner *s, const char *at, size_t len)
 {
-    static const sim_decode_error document = {
-        .text = "this is a JSON array or indented JSON, and a log has one record in each line",
-        .hint = "convert an array with: jq -c '.[]', and other records with: jq -c ."};
     if (!s->line_end && json_log_is_document((log_span){at, len}))
         return abandon(s, s->file->lines ? s->file->lines + 1 : 0, &document);
     if (!s->line_end) {

@@ -4,6 +4,7 @@
  *     type          ends    as in the full diagram, and why it is late   what its receiver does
  */
 #include "sim/base/compare.h"
+#include "traces/causes/dependencies.h"
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/picture/diagram.h"
@@ -56,11 +57,13 @@ static const char *milliseconds(const teller *w, sim_us us)
     return JOIN(w, trace_duration(us / 1000 * 1000).text);
 }
 
-/* "90ms ", or "" if it is unknown, too short to tell, or differs among the peers. */
+/* "90ms ", or "" if it is too short to tell or differs among the peers.  The reply to a later
+ * request has waited for only a part of the write, so its time would mislead. */
 static const char *disk_wait_words(const teller *w, const trace_event *reply)
 {
     const trace_event *request = trace_model_request(w->s->model, reply);
-    const sim_us us = request ? reply->at_us - request->at_us : 0;
+    const bool has_begun_write = request && request == trace_delivery_behind(w->s->t, reply);
+    const sim_us us = has_begun_write ? reply->at_us - request->at_us : 0;
     return us < 1000 || w->x->message->ends_n > 1 ? "" : JOIN(w, milliseconds(w, us), " ");
 }
 
@@ -225,9 +228,26 @@ void story_tell_message(const teller *w)
     story_draw_message(w);
 }
 
+/* One arrow does not show a quorum that has further nodes. */
+static void say_quorum(const teller *w)
+{
+    const trace *t = w->s->t;
+    const trace_event *reply = w->x->message->ends[0];
+    const uint64_t last = sim_min(t->events_n, reply->seq + REACTION_EVENTS);
+    for (const trace_event *e = reply + 1; e < t->events + last; e++) {
+        if (e->kind != SIM_EVENT_COMMIT || trace_delivery_behind(t, e) != reply)
+            continue;
+        const sim_set quorum = trace_quorum(t, e);
+        if (quorum & ~(sim_one(reply->node_id) | w->x->message->peers))
+            say(w, LOOK_DIM, JOIN(w, "(quorum ", names(w, quorum), ")"));
+        return;
+    }
+}
+
 void story_name_cause(const teller *w)
 {
     say_message(w);
     say_more(w);
+    say_quorum(w);
     say(w, LOOK_PLAIN, "·");
 }

@@ -7,6 +7,7 @@
 #include "traces/model/paths/delays.h"
 #include "traces/model/phrases.h"
 #include "traces/model/requests/attempts.h"
+#include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
 #include <inttypes.h>
@@ -149,6 +150,36 @@ static void add_office_end(causes *all, const trace_elections *account, sim_us u
                     office->ended);
 }
 
+/* The rule that has caught the call or its reply, or NULL. */
+static const trace_event *rule_of_call(const trace *t, const trace_call *call)
+{
+    const trace_event *const ends[] = {call->request.end, call->reply.end};
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
+        if (ends[i] && trace_is_caught(ends[i]))
+            return trace_event_numbered(t, ends[i]->as->message.rule);
+    return NULL;
+}
+
+/* For each campaign of the outage that has failed, although only a rule has refused it. */
+static void add_caught_votes(causes *all, const trace_elections *account, const trace_outage *o)
+{
+    const trace *t = trace_model_trace(trace_elections_model(account));
+    for (const trace_campaign *c = trace_latest_campaign(account); c; c = c->previous) {
+        if (c->won || c->began->at_us < o->gap->began || c->began->at_us > o->gap->ended)
+            continue;
+        const trace_event *rule = NULL;
+        bool is_refused = false;
+        for (const trace_call *call = c->calls; call; call = call->of_campaign) {
+            const trace_event *own = rule_of_call(t, call);
+            rule = own ? own : rule;
+            is_refused |= !own && call->reply.send &&
+                          trace_envelope_of(call->reply.send)->answer == TRACE_NO;
+        }
+        if (rule && !is_refused)
+            add_fault(all, &(trace_fault){TRACE_FAULT_OF_MESSAGE, c->node, .set = rule});
+    }
+}
+
 static void add_delay(causes *all, const trace_delay *d)
 {
     trace_fault f = d->leg.fault;
@@ -205,6 +236,8 @@ static void find_causes(const trace_elections *account, const trace_outage *o, c
     trace_sum_elections_of(account, &path, &sum);
     for (uint32_t i = 0; i < sum.delays.n; i++)
         add_delay(all, &sum.delays.at[i]);
+    if (longest_election)
+        add_caught_votes(all, account, o);
     trace_path_free(&path);
 }
 

@@ -171,9 +171,9 @@ static bool is_own_entry(const episode_survey *s, const trace_event *append,
 }
 
 /* The repair that tells a copy which the episode of its write cannot show.  `written` is the
- * place of that, or 0.  NULL: the entry is not worth a new episode, like a no-op. */
+ * place of that, or 0.  NULL: the entry is not worth a new episode. */
 static trace_episode *find_or_add_repair(episode_survey *s, const trace_event *append,
-                                         const sim_entry *entry, size_t written,
+                                         bool is_worth_telling, size_t written,
                                          const trace_event *carrier)
 {
     /* A repair above the write would show the copy before the entry exists. */
@@ -182,7 +182,7 @@ static trace_episode *find_or_add_repair(episode_survey *s, const trace_event *a
         if (repair)
             return repair;
     }
-    if (written || (episode_is_news(entry) && entry->kind != SIM_ENTRY_CONFIG))
+    if (written || is_worth_telling)
         return add_transfer(s, TRACE_EPISODE_REPAIR, append, carrier);
     return NULL;
 }
@@ -195,6 +195,7 @@ static void read_copies(episode_survey *s, const trace_event *e)
     /* The first entry since the last one that an episode has taken; index 0: none.  A repair
      * begins there, so that it includes a no-op before its first write. */
     sim_entry_id first_untold = {0};
+    const bool ends_refusal = episode_take_refusal(s, node);
     for (uint32_t i = 0; i < e->as->append.n; i++) {
         const sim_entry *entry = &e->as->append.entries[i];
         const sim_entry_id id = {e->as->append.index + i, entry->term};
@@ -211,7 +212,10 @@ static void read_copies(episode_survey *s, const trace_event *e)
         }
         if (!first_untold.index)
             first_untold = id;
-        trace_episode *repair = find_or_add_repair(s, e, entry, written, carrier);
+        /* A no-op is not, unless it is the answer to a refusal that a story has drawn. */
+        const bool is_worth_telling =
+            ends_refusal || (episode_is_news(entry) && entry->kind != SIM_ENTRY_CONFIG);
+        trace_episode *repair = find_or_add_repair(s, e, is_worth_telling, written, carrier);
         if (!repair)
             continue;
         if (!repair->log.added.first.index)

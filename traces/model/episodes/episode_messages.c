@@ -4,11 +4,12 @@
  *
  *     named      a `deliver` line moves it, and no other
  *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
- *     displaced  it was forged, copied, held or delayed, or an end has stopped or started since
- *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
- *     lost       the script's request behind it is delayed, or waits at the next fault
- *     answered   its reply has an episode, and no other episode shows its entries
- *     outdated   it is an append or a snapshot of a term that its receiver has left
+ *     displaced  it was forged, copied, held or delayed, or an end has stopped or started
+ * since; but that is no news about a heartbeat that arrives in time scripted   `ignore` or
+ * `refuse` has caught it, or `inject` has given it a reason lost       the script's request
+ * behind it is delayed, or waits at the next fault answered   its reply has an episode, and no
+ * other episode shows its entries outdated   it is an append or a snapshot of a term that its
+ * receiver has left
  *
  * A run with a load has too many of the following, so they count only in other runs:
  *
@@ -16,8 +17,9 @@
  *     lossy      a lossy link takes it while such a delayed request waits
  *     disk       it acknowledges entries while some disk is slow or held
  *     rare       it is no vote, append or snapshot, and no reply to one, such as TimeoutNow
- *     campaign   it belongs to a campaign that fails, or asks for a vote before its sender wins
- *     cut        it is the first that a cut takes on its link
+ *     campaign   it belongs to a campaign that fails, or asks for a vote before its sender
+ * wins, or grants that winner a pre-vote cut        it is the first that a cut takes on its
+ * link
  *
  * A step-down, a repair, an installation or the late outcome of a request names the message
  * that causes it, in its own episode.
@@ -75,6 +77,7 @@ typedef struct message_survey {
         const trace_event *stopped_or_started, *outdated, *disk_released;
         uint64_t voted_term;
         sim_set told_votes; /* for this node, in that term */
+        bool has_told_refusal; /* of entries, and it has appended none since */
     } nodes[SIM_NODES_MAX + 1];
 } message_survey;
 
@@ -251,6 +254,14 @@ static void mark_campaign(const episode_survey *s, const trace_campaign *c)
                             call->request.end < c->ended;
         if (elects && !s->story->is_brief)
             mark_part(s, call->request.send, PART_OF_VICTORY);
+        /* A denial would be drawn, so without this a campaign would seem to follow from that.
+         */
+        const bool lets_it_stand = c->won && asked->rpc == TRACE_RPC_PRE_VOTE &&
+                                   trace_message_arrived(call->reply) &&
+                                   call->reply.end < c->stood &&
+                                   trace_envelope_of(call->reply.send)->answer == TRACE_YES;
+        if (lets_it_stand && !s->story->is_brief)
+            mark_part(s, call->reply.send, PART_OF_VICTORY);
         if (c->won)
             continue;
         mark_part(s, call->reply.send, PART_OF_FAILURE);
@@ -299,7 +310,10 @@ static bool matters(const episode_survey *s, const trace_event *e)
     /* A load always has messages on their way, and some that are refused. */
     if (s->has_load)
         return false;
-    return outlasted_lifecycle(s, e) || is_refusal(m) || has_waited_for_disk(s, e) ||
+    const bool is_timely_heartbeat =
+        trace_is_empty_append(m) && e->at_us - trace_send_of(s->t, e)->at_us <= LATE_US;
+    return (outlasted_lifecycle(s, e) && !is_timely_heartbeat) || is_refusal(m) ||
+           has_waited_for_disk(s, e) ||
            (!s->story->is_brief && acknowledges_during_disk_fault(s, e));
 }
 
@@ -397,6 +411,9 @@ static void add_end(const episode_survey *s, trace_episode_message *message,
     message->peers |= sim_one(peer_of(trace_envelope_of(e)));
     message->ends[message->ends_n++] = e;
     s->messages->told[e->seq] = message;
+    const trace_envelope *m = trace_envelope_of(e);
+    if (e->kind == SIM_EVENT_DELIVER && m->rpc == TRACE_RPC_APPEND && is_refusal(m))
+        s->messages->nodes[m->head.from].has_told_refusal = true;
 }
 
 static trace_episode_message *new_message(const episode_survey *s, const trace_event *e)
@@ -553,12 +570,16 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
     kind->link_fault = *episode_link(s, head->from, head->to);
 }
 
-/* For a message that a cut or a lossy link takes, and that does not matter otherwise. */
+/* For a message that is lost to a fault, and that does not matter otherwise. */
 static void read_routine_loss(episode_survey *s, const trace_event *drop)
 {
     const sim_message *head = &trace_envelope_of(drop)->head;
     told_kind *kind = kind_of(s, drop);
-    if (kind->message && kind->link_fault == *episode_link(s, head->from, head->to)) {
+    const bool is_same_fault =
+        kind->message && kind->link_fault == *episode_link(s, head->from, head->to) &&
+        (drop->as->message.drop != SIM_DROP_CRASHED ||
+         s->messages->nodes[head->to].stopped_or_started < kind->message->ends[0]);
+    if (is_same_fault) {
         kind->message->more++;
         count_reply(s, kind->message, drop);
         return;
@@ -631,12 +652,14 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
     const bool stands_alone = is_named(s->t, e) || is_evidence(s->story->focus, e);
     const bool is_cut = e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_CUT;
     const bool is_lossy = e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_LOSSY;
+    const bool finds_node_down =
+        e->kind == SIM_EVENT_DROP && e->as->message.drop == SIM_DROP_CRASHED;
     const trace_event *answer = is_lossy ? delayed_answer(s, e) : NULL;
     if (answer && (!s->messages->delay_end || answer > s->messages->delay_end))
         s->messages->delay_end = answer;
     if (stands_alone || matters(s, e))
         tell_or_count(s, e, stands_alone);
-    else if (is_cut || is_lossy)
+    else if (is_cut || is_lossy || finds_node_down)
         read_routine_loss(s, e);
     else if (teller_of(s, e))
         read_answered_request(s, e);
@@ -647,6 +670,15 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
 bool episode_has_told(const episode_survey *s, const trace_event *delivery)
 {
     return s->messages && delivery && s->messages->told[delivery->seq];
+}
+
+bool episode_take_refusal(const episode_survey *s, sim_id node)
+{
+    if (!s->messages)
+        return false;
+    const bool has_refused = s->messages->nodes[node].has_told_refusal;
+    s->messages->nodes[node].has_told_refusal = false;
+    return has_refused;
 }
 
 void episode_note_effect(episode_survey *s, const trace_event *delivery)
