@@ -72,6 +72,9 @@ func (c *call) readUsualStart(r *reader) {
 	if r.skips(`,"type":`) {
 		c.messageType = r.word()
 	}
+	if r.skips(`,"term":`) {
+		c.term = r.number()
+	}
 	if r.skips(`,"raw":`) {
 		c.raw = r.base64()
 	}

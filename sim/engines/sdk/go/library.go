@@ -62,11 +62,30 @@ func startAdapter() {
 	<-started
 }
 
+// callsSinceYield counts for yieldNowAndThen.
+var callsSinceYield int
+
+// yieldNowAndThen keeps the runtime's monitor thread asleep. To that, all calls are one goroutine
+// that never yields, so it takes the processor away every 10 ms, and then polls every 20 µs.
+//
+// With a single processor it would do so anyway, and a yield could reorder a library's goroutines.
+func yieldNowAndThen() {
+	const callsPerYield = 512
+	if callsSinceYield++; callsSinceYield < callsPerYield {
+		return
+	}
+	callsSinceYield = 0
+	if runtime.GOMAXPROCS(0) > 1 {
+		runtime.Gosched()
+	}
+}
+
 //export wavetank_go_answer
 func wavetank_go_answer(call *C.char, length C.size_t, answerLength *C.size_t) *C.char {
 	if answerCall == nil {
 		startAdapter()
 	}
+	yieldNowAndThen()
 	answer := answerCall(unsafe.Slice((*byte)(unsafe.Pointer(call)), length))
 	if len(answer) > len(answerMemory) {
 		C.free(unsafe.Pointer(unsafe.SliceData(answerMemory)))

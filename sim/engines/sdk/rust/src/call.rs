@@ -12,6 +12,7 @@ pub struct Call<'a> {
     pub now: u64,
     from: Cow<'a, str>,
     kind: Cow<'a, str>,
+    term: u64,
     raw: Option<Cow<'a, str>>,
     pub timer: Cow<'a, str>,
     pub data: Cow<'a, str>,
@@ -53,6 +54,9 @@ impl<'a> Call<'a> {
         if reader.skip_exactly(",\"type\":") {
             self.kind = reader.text();
         }
+        if reader.skip_exactly(",\"term\":") {
+            self.term = reader.number();
+        }
         if reader.skip_exactly(",\"raw\":") {
             self.raw = Some(reader.text());
         }
@@ -65,6 +69,7 @@ impl<'a> Call<'a> {
             "now" => self.now = reader.number(),
             "from" => self.from = reader.text(),
             "type" => self.kind = reader.text(),
+            "term" => self.term = reader.number(),
             "raw" => self.raw = Some(reader.text()),
             // The values of a message without `raw` may have any of the names below.
             _ if self.name == "receive" => self.rest.push((name, reader.value())),
@@ -97,7 +102,7 @@ impl<'a> Call<'a> {
             from: String::from(&*self.from),
             to: String::from(&*self.node),
             kind: String::from(&*self.kind),
-            term: self.get("term").number(),
+            term: self.term,
             raw: self.raw.as_deref().map_or(Vec::new(), base64::decode),
             values: if self.raw.is_none() { Json::read(self.line) } else { Json::Null },
             after: After::Unsaid,
