@@ -47,7 +47,8 @@ static uint64_t hash_members(uint64_t h, const sim_message *m, size_t offset)
 {
     const uint64_t *sets = sim_message_at(m, offset);
     h = sim_hash_mix(h, sets[0]);
-    h = sim_hash_mix(h, sets[1] + sim_message_yes_at(m, offset + offsetof(sim_membership, manual_leave)));
+    const size_t leave = offset + offsetof(sim_membership, manual_leave);
+    h = sim_hash_mix(h, sets[1] + sim_message_yes_at(m, leave));
     return sim_hash_mix(h, sets[2]);
 }
 
@@ -60,7 +61,8 @@ SIM_NOINLINE static uint64_t hash_rare(uint64_t h, const sim_message_type *type,
         const uint32_t n = sim_message_count_at(m, v->offset);
         return sim_hash_mix(h, sim_hash_bytes(1, sim_message_at(m, m->bytes - n), n));
     }
-    return sim_hash_mix(h, sim_hash_bytes(1, sim_message_at(m, type->bytes), sim_message_count_at(m, v->offset)));
+    const uint32_t n = sim_message_count_at(m, v->offset);
+    return sim_hash_mix(h, sim_hash_bytes(1, sim_message_at(m, type->bytes), n));
 }
 
 /* Called for every message that is sent or moves. */
@@ -78,7 +80,8 @@ uint64_t sim_message_hash(const sim_engine *e, const sim_message *m)
         } else if (v->kind == SIM_VALUE_YESNO) {
             value = sim_message_yes_at(m, v->offset);
         } else if (v->kind == SIM_VALUE_ENTRIES) {
-            h = hash_entries(h, sim_message_at(m, type->bytes), sim_message_count_at(m, v->offset));
+            h = hash_entries(h, sim_message_at(m, type->bytes),
+                             sim_message_count_at(m, v->offset));
             continue;
         } else {
             h = hash_rare(h, type, m, v);

@@ -236,7 +236,9 @@ step_watch *step_watch_new(const sim_engine *engine, const trace_header *header,
     if (!options.window)
         watch->options.window = WINDOW_EVENTS;
     watch->full_at = watch->options.window;
-    watch->bare = bare_trace_new(engine, header);
+    watch->bare = bare_trace_new(engine, header, options.spare ? *options.spare : NULL);
+    if (options.spare)
+        *options.spare = NULL;
 
     assert(over->observers_n < SIM_OBSERVERS_MAX);
     for (uint32_t i = 0; i < over->observers_n; i++)
@@ -277,7 +279,10 @@ void step_watch_free(step_watch *watch)
 {
     if (!watch)
         return;
-    trace_free(watch->bare.t);
+    if (watch->options.spare && !*watch->options.spare)
+        *watch->options.spare = watch->bare.t;
+    else
+        trace_free(watch->bare.t);
     free(watch->earlier.at);
     sim_text_free(&watch->boot_reports);
     free(watch);

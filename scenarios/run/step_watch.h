@@ -20,6 +20,9 @@ typedef struct step_watch step_watch;
 typedef struct step_watch_options {
     bool finds_remarks; /* it keeps what step_watch_find_remarks() needs */
     uint64_t window;    /* in events; 0: the usual one; UINT64_MAX: the whole run */
+    /* Or NULL.  It takes the memory of the trace there, if any, and leaves its own when it is
+     * freed.  The owner frees the last one. */
+    trace **spare;
 } step_watch_options;
 
 /* False for the built-in Raft without a planted bug, which its own tests judge by these rules.

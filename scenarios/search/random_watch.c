@@ -40,14 +40,16 @@ static void make_header(const scenario *opening, sim_config config, bool finds_r
 }
 
 void search_random_watch_begin(search_random_watch *watch, const search_space *space,
-                               uint64_t seed, const scenario *opening, sim_config *config)
+                               uint64_t seed, const scenario *opening, trace **spare,
+                               sim_config *config)
 {
     *watch = (search_random_watch){
         .can_fail = step_watch_is_needed(config->engine, space->bugs && *space->bugs),
         .over = {.observers = config->observers, .observers_n = config->observers_n}};
     step_watch_options options = {.finds_remarks = space->finds_remarks &&
                                                    is_remarked(seed, !watch->can_fail),
-                                  .window = space->window};
+                                  .window = space->window,
+                                  .spare = spare};
     if (!watch->can_fail && !options.finds_remarks)
         return;
     if (!watch->can_fail && seed > REMARKED_FIRST)

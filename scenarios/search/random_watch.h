@@ -1,6 +1,6 @@
 /* random_watch.h - judges the steps of a random run while that is generated.
  *
- *     search_random_watch_begin(&watch, space, seed, opening, &config);
+ *     search_random_watch_begin(&watch, space, seed, opening, NULL, &config);
  *     ... the moves ...
  *     search_random_watch_end(&watch, cluster);
  *     search_random_watch_free(&watch);
@@ -18,9 +18,10 @@ typedef struct search_random_watch {
 } search_random_watch;
 
 /* Adds its observers to the configuration of a new cluster.
- * `opening` is the starting scenario or the drill, or NULL. */
+ * `opening` is the starting scenario or the drill, or NULL.  spare: see step_watch_options. */
 void search_random_watch_begin(search_random_watch *watch, const search_space *space,
-                               uint64_t seed, const scenario *opening, sim_config *config);
+                               uint64_t seed, const scenario *opening, trace **spare,
+                               sim_config *config);
 /* For a run that has passed so far.  An unsafe step becomes the cluster's violation. */
 step_remarks search_random_watch_end(search_random_watch *watch, sim *cluster);
 /* Call this when the cluster has been freed. */

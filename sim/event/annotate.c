@@ -8,6 +8,7 @@
  * Until it crashes, a server remembers the highest such *support* from each node, and the event
  * that first brought it.  If n1 commits index 5 after the `ok` of n2 and its own write, those
  * two events become the `causes` of the commit. */
+#include "sim/annotations.h"
 #include "sim/base/compare.h"
 #include "sim/event/emit.h"
 #include "sim/membership.h"
@@ -312,7 +313,6 @@ static void annotate_vote(const sim *t, const sim_node *node, sim_event *event)
 static void annotate_lifecycle(const sim *t, const sim_node *node, sim_event *event)
 {
     sim_annotations *a = node->annotations;
-    sim_event_identify(event->kind, &event->as);
     if (event->kind == SIM_EVENT_CRASH) /* a wiped server can reuse a term */
         memset(a->votes, 0, sizeof *a->votes * SUPPORT_LISTS * (t->nodes + 1));
     else if (event->kind == SIM_EVENT_RESTART && t->engine->leader_resumes)
@@ -324,10 +324,7 @@ static void annotate_kind(sim *t, const sim_node *node, sim_event *event)
 {
     sim_annotations *a = node->annotations;
     const sim_event_kind kind = event->kind;
-    if (kind == SIM_EVENT_SEND) {
-        if (t->engine->message_reason && !event->as.message.forged)
-            event->as.message.why = t->engine->message_reason(event->as.message.message);
-    } else if (kind == SIM_EVENT_APPEND) {
+    if (kind == SIM_EVENT_APPEND) {
         add_members(t, &a->members, event);
     } else if (kind == SIM_EVENT_DELIVER) {
         remember_message(t, node, event);
@@ -335,18 +332,39 @@ static void annotate_kind(sim *t, const sim_node *node, sim_event *event)
         annotate_vote(t, node, event);
     } else if (kind == SIM_EVENT_DISK && event->state.changed & SIM_STATE_DURABLE) {
         a->acks[node->id] = (support){event->seq, term_of(node), event->state.durable};
-    } else if (kind == SIM_EVENT_ROLE) {
-        event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
-        if (event->as.role.to == SIM_LEADER)
-            add_election(t, node, event);
+    } else if (kind == SIM_EVENT_ROLE && event->as.role.to == SIM_LEADER) {
+        add_election(t, node, event);
     } else if (kind == SIM_EVENT_COMMIT && has_led_its_term(node)) {
         event->as.range.causes = a->causes;
         event->as.range.causes_n =
             list_causes(t, node, a->acks, a->possible_acks, event->as.range.to);
-    } else if (kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART ||
-               kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_RESUME) {
+    } else if (kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART) {
         annotate_lifecycle(t, node, event);
     }
+}
+
+/* Sets the fields that the rules of a step read, and clears the others. */
+static void complete(const sim *t, sim_event *event)
+{
+    const sim_event_kind kind = event->kind;
+    if (kind == SIM_EVENT_SEND) {
+        if (t->engine->message_reason && !event->as.message.forged)
+            event->as.message.why = t->engine->message_reason(event->as.message.message);
+    } else if (kind == SIM_EVENT_ROLE) {
+        event->as.role.resumed = event->as.role.why == sim_leader_resumes_text;
+    } else if (kind == SIM_EVENT_VOTE) {
+        event->as.vote.leads = false;
+    } else if (kind == SIM_EVENT_APPEND) {
+        event->as.append.members_n = 0;
+    } else if (kind == SIM_EVENT_CRASH || kind == SIM_EVENT_RESTART ||
+               kind == SIM_EVENT_PAUSE || kind == SIM_EVENT_RESUME) {
+        sim_event_identify(kind, &event->as);
+    }
+}
+
+void sim_omit_annotations(sim *t)
+{
+    t->omits_annotations = true;
 }
 
 void sim_annotate(sim *t, sim_event *event)
@@ -358,6 +376,9 @@ void sim_annotate(sim *t, sim_event *event)
             sim_event_identify(event->kind, &event->as);
         return;
     }
+    complete(t, event);
+    if (t->omits_annotations)
+        return;
     sim_node *node = sim_node_at(t, event->node);
     sim_annotations *a = annotations_of(t, node);
     annotate_kind(t, node, event);

@@ -13,7 +13,7 @@
  * These findings are deferred to the end of the run, so that a run in which the mistake does
  * harm reports the harm. */
 #include "sim/checker/library.h"
-#include "sim/message.h"
+#include "sim/message_values.h"
 #include "sim/node/node.h"
 #include "sim/quorum.h"
 
@@ -118,9 +118,8 @@ void sim_victory_end_step(sim *t, sim_node *n, uint64_t seq)
 
 /* ---- requests ---------------------------------------------------------------------------- */
 
-static void note_newest_entry(void *self, const sim_field *field)
+static void note_newest_entry(sim_entry_id *newest, const sim_field *field)
 {
-    sim_entry_id *newest = self;
     if (field->kind == SIM_FIELD_POINT && field->point.term > newest->term &&
         (strcmp(field->name, "prev") == 0 || strcmp(field->name, "last") == 0))
         *newest = field->point;
@@ -158,8 +157,14 @@ void sim_victory_sent(sim *t, const sim_message *m, uint64_t seq)
         judge_leader(t, sim_node_at(t, m->from), m->term, m->to, seq);
     if (!appends && !sim_is_request(kind, SIM_RPC_SNAPSHOT))
         return;
-    sim_entry_id newest = {0};
-    sim_message_describe(t->engine, m, note_newest_entry, &newest);
+    /* Only an entry of a later term than the message's matters. */
+    sim_entry_id newest = {.term = m->term};
+    const sim_message_type *type = &t->engine->types[m->type];
+    for (const sim_message_value *v = type->values; v->name && v->kind != SIM_VALUE_RAW; v++) {
+        sim_field field = {.name = v->name};
+        if (sim_message_read(type, m, v, &field))
+            note_newest_entry(&newest, &field);
+    }
     if (newest.term > m->term)
         sim_check_sends_later_entry(t->check, seq, m, newest);
 }

@@ -440,10 +440,10 @@ static void add_event(bare_trace *b, const sim_event *e, const trace_envelope *s
                                         .library = NULL};
 }
 
-bare_trace bare_trace_new(const sim_engine *engine, const trace_header *header)
+bare_trace bare_trace_new(const sim_engine *engine, const trace_header *header, trace *used)
 {
     enum { USUAL_EVENTS = 4000 };
-    bare_trace b = {.t = trace_new(), .engine = engine};
+    bare_trace b = {.t = used ? trace_renew(used) : trace_new(), .engine = engine};
     trace_reserve_events(b.t, USUAL_EVENTS);
     trace_set_header(b.t, header);
     make_room(&b, 0);

@@ -1,7 +1,7 @@
 /* bare_trace.h - a trace with only what the rules of this folder read, which is cheap enough to
  * be kept of every run of a search.
  *
- *     bare_trace b = bare_trace_new(engine, &header);
+ *     bare_trace b = bare_trace_new(engine, &header, NULL);
  *     bare_trace_add(&b, event);        for each event of the run
  *     trace_breaches_find_in_passed(b.t, &found);
  *     trace_free(b.t);
@@ -23,8 +23,8 @@ typedef struct bare_trace { /* all its memory goes with `t` */
     size_t room_bytes;
 } bare_trace;
 
-/* The engine must outlive the trace. */
-bare_trace bare_trace_new(const sim_engine *engine, const trace_header *header);
+/* The engine must outlive the trace.  used: a trace whose memory it takes over, or NULL. */
+bare_trace bare_trace_new(const sim_engine *engine, const trace_header *header, trace *used);
 void bare_trace_add(bare_trace *b, const sim_event *e);
 /* Adds what a library has reported with the event of this number in the run. */
 void bare_trace_add_reports(bare_trace *b, uint64_t run_seq, const char *text, size_t len);

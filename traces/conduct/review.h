@@ -110,6 +110,7 @@ typedef struct server {
     bool has_wrong_clock; /* since a `skew` or a `drift` */
     bool is_blocked;      /* one of its handlers has not returned */
     const trace_event *boot, *timer, *membership; /* the latest of each, or NULL */
+    event_list reports_of_members; /* all its events that change them, also those to come */
 
     /* Its disk. */
     uint64_t writes_fail_until; /* a seq before which review_write_completes() is false */

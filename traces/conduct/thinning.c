@@ -129,7 +129,7 @@ void bare_trace_thin(bare_trace *b, uint64_t whole_n)
     const size_t n = (size_t)t->events_n;
     sieve s = {.t = t, .is_kept = sim_alloc(n + 1), .is_durable = sim_alloc(n + 1)};
     choose_events(&s, whole_n);
-    *b = bare_trace_new(b->engine, &t->header);
+    *b = bare_trace_new(b->engine, &t->header, NULL);
     for (size_t i = 0; i < n; i++) {
         const trace_event *e = &t->events[i];
         /* A message that lost only its end would stay in flight forever. */

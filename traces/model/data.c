@@ -322,6 +322,25 @@ trace *trace_new(void)
     return t;
 }
 
+trace *trace_renew(trace *t)
+{
+    enum { KEPT_SLOTS_MAX = 2048, KEPT_EVENTS_MAX = 1 << 14 };
+    struct trace_index *x = t->index;
+    if (x->slots_n > KEPT_SLOTS_MAX || x->events_capacity > KEPT_EVENTS_MAX) {
+        trace_free(t);
+        return trace_new();
+    }
+    trace_forget(t);
+    sim_arena_clear(&t->arena);
+    if (x->used)
+        memset(x->slots, 0, x->slots_n * sizeof *x->slots);
+    x->used = 0;
+    memset((void *)x->recent, 0, sizeof x->recent);
+    *t = (trace){.events = t->events, .index = x, .arena = t->arena};
+    t->footer.result = t->footer.why = t->names[0] = "";
+    return t;
+}
+
 void trace_set_header(trace *t, const trace_header *from)
 {
     trace_header *h = &t->header;

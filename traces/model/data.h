@@ -6,6 +6,8 @@
 #include "traces/trace.h"
 
 trace *trace_new(void);
+/* Makes it as new, but with the memory that it has, unless that is much. */
+trace *trace_renew(trace *t);
 /* Copies the header with all its texts. */
 void trace_set_header(trace *t, const trace_header *header);
 /* Registers the event's message and derives the typed form of its links and members.

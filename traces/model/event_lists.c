@@ -35,8 +35,9 @@ static event_list *of_link(const event_lists *all, sim_id from, sim_id to, link_
 
 void event_list_add(event_list *list, const trace_event *e)
 {
-    list->at = (const trace_event **)sim_grow((void *)list->at, &list->capacity, list->n + 1,
-                                              sizeof(trace_event *));
+    if (list->n == list->capacity)
+        list->at = (const trace_event **)sim_grow((void *)list->at, &list->capacity,
+                                                  list->n + 1, sizeof(trace_event *));
     list->at[list->n++] = e;
 }
 

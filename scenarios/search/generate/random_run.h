@@ -23,7 +23,7 @@ typedef struct search_start {
 /* Whether the nodes of a mixed engine change their builds (upgrades.h). */
 typedef enum search_mixing { MIXING_NONE, MIXING_UPGRADES, MIXING_ROLLBACKS } search_mixing;
 
-/* What earlier runs have parsed.  It only makes later ones faster. */
+/* What earlier runs have parsed, and the memory of their steps.  It only makes later ones faster. */
 typedef struct search_books search_books;
 search_books *search_books_new(void);
 void search_books_free(search_books *books); /* NULL is fine */
@@ -36,6 +36,7 @@ typedef struct search_space {
     /* Gets the verdict of each failing run that has no starting scenario; or NULL. */
     search_witness *witness;
     bool finds_remarks; /* in a sample of the runs */
+    bool omits_annotations; /* the caller's observer needs none; see sim/annotations.h */
     uint64_t window;    /* as in step_watch_options */
     /* A run ends early when this becomes true.  Only a crash is then a result.  May be NULL. */
     const volatile bool *stop;

@@ -1,7 +1,11 @@
 /* test_random_watch.c - a run that is judged as it is generated gets the verdict of its text,
- * however small the window is. */
+ * however small the window is, and its bare trace has the breaches of its stored one. */
+#include "scenarios/run/run.h"
 #include "scenarios/search/generate/random_run.h"
+#include "sim/annotations.h"
 #include "tests/suite.h"
+#include "traces/conduct/bare_trace.h"
+#include "traces/conduct/breaches.h"
 
 #include <inttypes.h>
 
@@ -10,7 +14,8 @@ static bool compare_seed(const char *bug, uint64_t seed)
 {
     static search_run whole, thinned;
     const char *const bugs[] = {bug, NULL};
-    const search_space space = {.bugs = bugs}, narrow = {.bugs = bugs, .window = 160};
+    const search_space space = {.bugs = bugs, .omits_annotations = true};
+    const search_space narrow = {.bugs = bugs, .window = 160};
     const search_result result = search_run_seed(&space, seed, NULL, &whole);
     ck_assert_msg(search_run_seed(&narrow, seed, NULL, &thinned) == result,
                   "%s, seed %" PRIu64 ": the window matters", bug, seed);
@@ -44,12 +49,123 @@ START_TEST(each_planted_bug_gets_the_same_verdict_in_each_way)
 }
 END_TEST
 
+static void add_event(void *bare, const sim_event *e)
+{
+    bare_trace_add(bare, e);
+}
+
+/* Runs the scenario as a search does, without annotations. */
+static trace *bare_trace_of(const scenario *s, scenario_overrides over,
+                            const trace_header *header)
+{
+    bare_trace bare = bare_trace_new(&sim_engine_native, header, NULL);
+    const sim_observer observer = {add_event, &bare};
+    over.observers = &observer;
+    over.observers_n = 1;
+    sim *cluster = scenario_cluster(s, &over, &(scenario_diagnostics){0});
+    sim_omit_annotations(cluster);
+    scenario_outcome outcome;
+    scenario_run_with(s, cluster, &over, NULL, &outcome);
+    scenario_outcome_free(&outcome);
+    sim_free(cluster);
+    return bare.t;
+}
+
+/* Frees the breaches, and returns a line for each, or for each unsafe one. */
+static sim_text lines_of(trace_breaches *found, bool only_unsafe)
+{
+    sim_text lines = sim_text_of("");
+    for (size_t i = 0; i < found->n; i++) {
+        const trace_breach *b = &found->at[i];
+        if (b->is_unsafe || !only_unsafe)
+            sim_text_format(&lines, "%" PRIu64 " %s %d: %s\n", b->seq, b->rule->name,
+                            b->is_unsafe, b->deed);
+    }
+    trace_breaches_free(found);
+    return lines;
+}
+
+/* Returns whether they have a breach. */
+static bool compare_traces(const trace *stored, const trace *bare, bool only_unsafe)
+{
+    trace_breaches found;
+    trace_breaches_find_in_passed(stored, &found);
+    sim_text expected = lines_of(&found, only_unsafe);
+    if (only_unsafe)
+        trace_breaches_find_unsafe(bare, &(trace_stretch){0}, &found);
+    else
+        trace_breaches_find_in_passed(bare, &found);
+    sim_text actual = lines_of(&found, only_unsafe);
+    ck_assert_msg(strcmp(actual.at, expected.at) == 0,
+                  "%s, seed %" PRIu64 ":\n%.900s\nand not\n%.900s", stored->header.bugs[0],
+                  stored->header.seed, actual.at, expected.at);
+    const bool has_breach = expected.len > 0;
+    sim_text_free(&expected);
+    sim_text_free(&actual);
+    return has_breach;
+}
+
+typedef struct breach_counts {
+    int runs, unsafe_runs;
+} breach_counts;
+
+static void compare_with_stored_trace(const char *bug, uint64_t seed, breach_counts *counts)
+{
+    static search_run moves;
+    const char *const bugs[] = {bug, NULL};
+    const search_space space = {.bugs = bugs};
+    sim_text text = {0};
+    (void)search_run_seed(&space, seed, NULL, &moves);
+    search_run_write(&space, &moves, &text);
+    scenario_diagnostics mistakes = {.is_lenient = true};
+    scenario *s = scenario_parse("", text.at, text.len, NULL, NULL, &mistakes);
+    run_options options = {.over = search_planting(bugs), .record = TRACE_TYPED};
+    options.over.ignores_steps = true;
+    run stored;
+    ck_assert(run_scenario(s, &options, &mistakes, &stored));
+    if (!stored.trace->violated) {
+        trace *bare = bare_trace_of(s, options.over, &stored.trace->header);
+        counts->runs += compare_traces(stored.trace, bare, /*only_unsafe=*/false);
+        counts->unsafe_runs += compare_traces(stored.trace, bare, /*only_unsafe=*/true);
+        trace_free(bare);
+    }
+    run_free(&stored);
+    scenario_free(s);
+    scenario_diagnostics_free(&mistakes);
+    sim_text_free(&text);
+}
+
+START_TEST(a_bare_trace_has_the_breaches_of_the_stored_one)
+{
+    breach_counts counts = {0};
+    compare_with_stored_trace("vote_cleared_on_step_down", 82, &counts);
+    compare_with_stored_trace("vote_not_durable", 3, &counts);
+    ck_assert_int_eq(counts.unsafe_runs, 2);
+}
+END_TEST
+
+START_TEST(each_planted_bug_has_the_same_breaches_in_both_traces)
+{
+    enum { SEEDS_PER_BUG = 3 };
+    uint64_t seed = 0;
+    breach_counts counts = {0};
+    for (const char *const *bug = sim_engine_native.bug_names; *bug; bug++)
+        for (int i = 0; i < SEEDS_PER_BUG; i++)
+            compare_with_stored_trace(*bug, ++seed, &counts);
+    ck_assert_int_gt(counts.unsafe_runs, 5);
+    ck_assert_int_gt(counts.runs, counts.unsafe_runs);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("random_watch");
     TCase *all = tcase_create("all");
     tcase_add_test(all, an_unsafe_step_in_the_effects_of_a_command_is_found);
+    tcase_add_test(all, a_bare_trace_has_the_breaches_of_the_stored_one);
     suite_add_tcase(suite, all);
-    tcase_add_test(suite_slow_cases(suite), each_planted_bug_gets_the_same_verdict_in_each_way);
+    TCase *slow = suite_slow_cases(suite);
+    tcase_add_test(slow, each_planted_bug_gets_the_same_verdict_in_each_way);
+    tcase_add_test(slow, each_planted_bug_has_the_same_breaches_in_both_traces);
     return suite_main(suite);
 }

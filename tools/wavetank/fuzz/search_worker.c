@@ -38,6 +38,7 @@ static search_result play_seed(const campaign *c, worker_slot *slot,
 {
     search_space space = c->space;
     space.witness = witness;
+    space.omits_annotations = true;
     space.finds_remarks = !builds_are_compared();
     slot->seen = VERDICT_CRASH; /* the next worker reads this if the run kills this one */
     slot->seen = search_run_seed(&space, slot->seed, observer, &slot->run);

@@ -1,0 +1,10 @@
+/* annotations.h - spares a cluster the fields of events that only explain them to people. */
+#ifndef SIM_ANNOTATIONS_H
+#define SIM_ANNOTATIONS_H
+
+struct sim;
+/* From now on, the observers get no quorums, no members of entries, no transfers or catch-ups
+ * in a node's state, and no answers of unnamed requests.  It changes no run. */
+void sim_omit_annotations(struct sim *t);
+
+#endif
