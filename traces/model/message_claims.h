@@ -1,4 +1,5 @@
-/* message_claims.h - what the sender of a message promises, such as its vote. */
+/* message_claims.h - what the sender of a message promises, such as its vote.
+ * message_fields.c reads that from its fields. */
 #ifndef TRACES_MODEL_MESSAGE_CLAIMS_H
 #define TRACES_MODEL_MESSAGE_CLAIMS_H
 #include "traces/trace.h"
