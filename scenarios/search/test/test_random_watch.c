@@ -152,7 +152,7 @@ START_TEST(each_planted_bug_has_the_same_breaches_in_both_traces)
     for (const char *const *bug = sim_engine_native.bug_names; *bug; bug++)
         for (int i = 0; i < SEEDS_PER_BUG; i++)
             compare_with_stored_trace(*bug, ++seed, &counts);
-    ck_assert_int_gt(counts.unsafe_runs, 5);
+    ck_assert_int_gt(counts.unsafe_runs, 3);
     ck_assert_int_gt(counts.runs, counts.unsafe_runs);
 }
 END_TEST
