@@ -23,7 +23,8 @@ typedef struct search_start {
 /* Whether the nodes of a mixed engine change their builds (upgrades.h). */
 typedef enum search_mixing { MIXING_NONE, MIXING_UPGRADES, MIXING_ROLLBACKS } search_mixing;
 
-/* What earlier runs have parsed, and the memory of their steps.  It only makes later ones faster. */
+/* What earlier runs have parsed, and the memory of their steps.  It only makes later ones
+ * faster. */
 typedef struct search_books search_books;
 search_books *search_books_new(void);
 void search_books_free(search_books *books); /* NULL is fine */

@@ -9,12 +9,24 @@
 
 #include <inttypes.h>
 
+static search_books *books; /* so each run has the memory of the one before it */
+
+static void open_books(void)
+{
+    books = search_books_new();
+}
+
+static void close_books(void)
+{
+    search_books_free(books);
+}
+
 /* Returns whether the run has nothing but an unsafe step. */
 static bool compare_seed(const char *bug, uint64_t seed)
 {
     static search_run whole, thinned;
     const char *const bugs[] = {bug, NULL};
-    const search_space space = {.bugs = bugs, .omits_annotations = true};
+    const search_space space = {.books = books, .bugs = bugs, .omits_annotations = true};
     const search_space narrow = {.bugs = bugs, .window = 160};
     const search_result result = search_run_seed(&space, seed, NULL, &whole);
     ck_assert_msg(search_run_seed(&narrow, seed, NULL, &thinned) == result,
@@ -161,10 +173,12 @@ int main(void)
 {
     Suite *suite = suite_create("random_watch");
     TCase *all = tcase_create("all");
+    tcase_add_checked_fixture(all, open_books, close_books);
     tcase_add_test(all, an_unsafe_step_in_the_effects_of_a_command_is_found);
     tcase_add_test(all, a_bare_trace_has_the_breaches_of_the_stored_one);
     suite_add_tcase(suite, all);
     TCase *slow = suite_slow_cases(suite);
+    tcase_add_checked_fixture(slow, open_books, close_books);
     tcase_add_test(slow, each_planted_bug_gets_the_same_verdict_in_each_way);
     tcase_add_test(slow, each_planted_bug_has_the_same_breaches_in_both_traces);
     return suite_main(suite);
