@@ -32,7 +32,7 @@ static inline sim_entry_id sim_message_point_at(const sim_message *m, size_t off
 static inline bool sim_message_read(const sim_message_type *type, const sim_message *m,
                                     const sim_message_value *v, sim_field *f)
 {
-    switch (v->kind) {
+    switch ((sim_value_kind)v->kind) {
     case SIM_VALUE_NUMBER:
         f->kind = SIM_FIELD_NUMBER;
         f->number = sim_message_number_at(m, v->offset);

@@ -51,7 +51,8 @@
 /* Whether the server's log has the entry that a request names as its `prev`. */
 typedef enum log_fit { FIT_UNKNOWN, FIT_MATCHES, FIT_DIFFERS } log_fit;
 
-typedef struct reaction { /* begin_reaction() sets each member */
+/* begin_reaction() sets each member. */
+typedef struct reaction {
     const trace_event *input; /* NULL: none is open */
     const trace_envelope
         *message;               /* that is delivered; NULL for a forged one and other inputs */

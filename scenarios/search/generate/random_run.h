@@ -36,9 +36,9 @@ typedef struct search_space {
     uint32_t starts_n; /* 0: each seed chooses its own cluster */
     /* Gets the verdict of each failing run that has no starting scenario; or NULL. */
     search_witness *witness;
-    bool finds_remarks; /* in a sample of the runs */
+    bool finds_remarks;     /* in a sample of the runs */
     bool omits_annotations; /* the caller's observer needs none; see sim/annotations.h */
-    uint64_t window;    /* as in step_watch_options */
+    uint64_t window;        /* as in step_watch_options */
     /* A run ends early when this becomes true.  Only a crash is then a result.  May be NULL. */
     const volatile bool *stop;
     /* Threads are neither stopped nor shuffled.  Any edit of a library moves its stopping

@@ -3,9 +3,11 @@
 #include "scenarios/run/run.h"
 #include "scenarios/search/generate/random_run.h"
 #include "sim/annotations.h"
+#include "sim/base/fold.h"
 #include "tests/suite.h"
 #include "traces/conduct/bare_trace.h"
 #include "traces/conduct/breaches.h"
+#include "traces/model/message_fields.h"
 
 #include <inttypes.h>
 
@@ -117,11 +119,45 @@ static bool compare_traces(const trace *stored, const trace *bare, bool only_uns
     return has_breach;
 }
 
-typedef struct breach_counts {
-    int runs, unsafe_runs;
-} breach_counts;
+/* All that the rules read of a message, as one number. */
+static uint64_t hash_of_message(const trace_event *send)
+{
+    const trace_envelope *m = trace_envelope_of(send);
+    const trace_fields f = trace_fields_of(m);
+    uint64_t hash = 0;
+    SIM_FOLD(&hash, m->rpc, m->reply, m->answer, m->claim.kind, m->head.term);
+    SIM_FOLD(&hash, f.prev.index, f.prev.term, f.last.index, f.last.term, f.end, f.is_bare);
+    SIM_FOLD(&hash, f.commit, f.match, f.round, f.refused_prev, f.has_commit, f.has_match);
+    for (uint64_t index = f.prev.index + 1; index <= f.end; index++)
+        SIM_FOLD(&hash, trace_fields_entry_term(&f, index));
+    return hash;
+}
 
-static void compare_with_stored_trace(const char *bug, uint64_t seed, breach_counts *counts)
+/* A field that is missing counts in a node's favor, so few breaches would show that. */
+static void compare_messages(const trace *stored, const trace *bare)
+{
+    ck_assert_uint_eq(stored->events_n, bare->events_n);
+    for (uint64_t i = 0; i < stored->events_n; i++)
+        if (stored->events[i].kind == SIM_EVENT_SEND &&
+            hash_of_message(&stored->events[i]) != hash_of_message(&bare->events[i]))
+            ck_abort_msg("seed %" PRIu64 ": the sends %" PRIu64 " differ", stored->header.seed,
+                         i + 1);
+}
+
+/* The steps that have led to a violation, as a run that has passed. */
+static trace before_violation(const trace *t)
+{
+    trace steps = *t;
+    steps.violated = NULL;
+    steps.events_n = 0;
+    while (steps.events_n < t->events_n &&
+           t->events[steps.events_n].kind != SIM_EVENT_VIOLATION)
+        steps.events_n++;
+    return steps;
+}
+
+/* Returns whether the run has an unsafe step. */
+static bool compare_with_stored_trace(const char *bug, uint64_t seed)
 {
     static search_run moves;
     const char *const bugs[] = {bug, NULL};
@@ -135,24 +171,24 @@ static void compare_with_stored_trace(const char *bug, uint64_t seed, breach_cou
     options.over.ignores_steps = true;
     run stored;
     ck_assert(run_scenario(s, &options, &mistakes, &stored));
-    if (!stored.trace->violated) {
-        trace *bare = bare_trace_of(s, options.over, &stored.trace->header);
-        counts->runs += compare_traces(stored.trace, bare, /*only_unsafe=*/false);
-        counts->unsafe_runs += compare_traces(stored.trace, bare, /*only_unsafe=*/true);
-        trace_free(bare);
-    }
+    trace *bare = bare_trace_of(s, options.over, &stored.trace->header);
+    compare_messages(stored.trace, bare);
+    const trace stored_steps = before_violation(stored.trace);
+    const trace bare_steps = before_violation(bare);
+    (void)compare_traces(&stored_steps, &bare_steps, /*only_unsafe=*/false);
+    const bool is_unsafe = compare_traces(&stored_steps, &bare_steps, /*only_unsafe=*/true);
+    trace_free(bare);
     run_free(&stored);
     scenario_free(s);
     scenario_diagnostics_free(&mistakes);
     sim_text_free(&text);
+    return is_unsafe;
 }
 
 START_TEST(a_bare_trace_has_the_breaches_of_the_stored_one)
 {
-    breach_counts counts = {0};
-    compare_with_stored_trace("vote_cleared_on_step_down", 82, &counts);
-    compare_with_stored_trace("vote_not_durable", 3, &counts);
-    ck_assert_int_eq(counts.unsafe_runs, 2);
+    ck_assert(compare_with_stored_trace("vote_cleared_on_step_down", 82));
+    ck_assert(compare_with_stored_trace("vote_not_durable", 3));
 }
 END_TEST
 
@@ -160,12 +196,11 @@ START_TEST(each_planted_bug_has_the_same_breaches_in_both_traces)
 {
     enum { SEEDS_PER_BUG = 3 };
     uint64_t seed = 0;
-    breach_counts counts = {0};
+    int unsafe_runs = 0;
     for (const char *const *bug = sim_engine_native.bug_names; *bug; bug++)
         for (int i = 0; i < SEEDS_PER_BUG; i++)
-            compare_with_stored_trace(*bug, ++seed, &counts);
-    ck_assert_int_gt(counts.unsafe_runs, 3);
-    ck_assert_int_gt(counts.runs, counts.unsafe_runs);
+            unsafe_runs += compare_with_stored_trace(*bug, ++seed);
+    ck_assert_int_gt(unsafe_runs, 7);
 }
 END_TEST
 
