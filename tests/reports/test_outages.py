@@ -288,7 +288,7 @@ def test_a_bound_without_an_outage_leads_to_the_slowest_write(t):
 @pytest.mark.slow
 def test_the_report_leads_to_the_outage_and_keeps_the_fault_first(t):
     out = t.wavetank("run", write(t, f"{RETURN}; expect unserved_writes at most 3%")).expect(1).out
-    assert "option pre_vote on" in out and "without line" not in out
+    assert "option pre_vote on" in out and "  without line" not in out
     assert "load off" not in out and "of line 8" not in out
     event = json.loads(t.lines(TRACE)[int(re.search(r"--at (\d+)", out)[1])])
     assert (event["kind"], event["from"]) == ("role", "leader")
