@@ -101,7 +101,7 @@ def test_if_nothing_is_proven_the_reason_keeps_its_lines(t):
     assert dotted_lines(t, TRACE) == ("• named in the reason", [3, 4, 5, 6])
 
 
-@pytest.mark.parametrize("later", ["expect n2 crashed", "drop n2 -> n1 RequestVote"])
+@pytest.mark.parametrize("later", ["expect n2 crashed", "drop n2 -> n1", "hold n1 -> n2"])
 def test_the_whole_file_must_pass(t, later):
     run(t, f"cluster 2; elect n1; crash n2; {WRITE}; {later}").expect(1, not_out="It passes")
 

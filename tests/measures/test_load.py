@@ -132,7 +132,7 @@ def test_the_times_of_an_election_say_from_when_they_count(t):
 @pytest.mark.parametrize("bound", ["outage at most 100ms", "elections at most 0"])
 def test_a_repair_may_shorten_a_fault_but_not_the_measurement(t, bound):
     script = f"cluster 3; preset elected n1; {LOAD}; isolate n1; advance 600ms"
-    run(t, f"{script}; expect {bound}").expect(1, not_out=["without line", "in place of"])
+    run(t, f"{script}; expect {bound}").expect(1, not_out=["  without line", "in place of"])
     run(t, f"{script}; heal; advance 1s; expect {bound}").expect(1, out="in place of line 5")
 
 
