@@ -202,7 +202,7 @@ def test_a_reply_to_a_later_request_does_not_seem_to_time_the_disk(t):
 def test_a_commit_names_a_quorum_that_its_arrow_does_not_show(t):
     lines = 'propose n1 "add 1"\nsettle until n2 last 2\ncrash n1\nadvance 1s\n'
     assert re.search(r"match 3 \(quorum n. n. n.\) · ", story(t, "cluster 5\nelect n1\n" + lines))
-    assert "quorum" not in story(t, LED + lines)
+    assert "quorum" not in story(t, LED + lines + ROUTINE)
 
 
 def test_the_pre_vote_that_lets_a_winner_stand_is_drawn(t):
@@ -214,7 +214,8 @@ def test_the_pre_vote_that_lets_a_winner_stand_is_drawn(t):
 
 def test_each_loss_to_a_node_that_is_down_is_counted(t):
     lines = 'crash n2 n3\npropose n1 "add 1"\nadvance 1s\nrestart n2 n3\nconverge\n'
-    more = re.search(r"n1 → n2 n3 .* node is down \((\d+) more", story(t, LED + lines))[1]
+    told = story(t, LED + lines + ROUTINE)
+    more = re.search(r"n1 → n2 n3 .* node is down \((\d+) more", told)[1]
     t.wavetank("run", "-q", "a.scenario").expect(0)
     assert 2 + int(more) == t.read("out/json/a.trace.jsonl").count('"reason":"crashed"') > 20
 
