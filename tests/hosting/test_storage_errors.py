@@ -195,7 +195,7 @@ def test_an_ignored_error_is_a_violation_with_its_step(t):
     engine = python_engine("storage_engine", "ignores")
     t.wavetank("run", "--engine", engine, scenario(t, NEEDS_N2)).expect(
         1,
-        out=[" violated", "disk error write 2 (line 6)", "! n2 accepts 2@1, but does not write"],
+        out=[" violated", "6  disk n2 error write 2", "! n2 accepts 2@1, but does not write"],
     )
 
 

@@ -11,7 +11,7 @@ IS_WIDE = re.compile(
     r"|no (other )?message|replies to |\d+ (?!requests)|\w+: \d|✓|.*\blogs?( of [^:]*)?: "
     r"|n\d: |\S+ leads T|[\w ]+: (down|follower|candidate|pre-|learner|removed|outage)|Violated"
     r"|The harm|Why it|Expectation|The scenario|Client op|Not drawn|one-way latency"
-    r"|= led to|The risk|option |skew |drift |\w+ is cut off|.*planted: "
+    r"|= connected with|The risk|option |skew |drift |\w+ is cut off|.*planted: "
 )
 
 
