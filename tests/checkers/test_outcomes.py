@@ -95,7 +95,7 @@ def refuse(why):
     return {"do": "refuse", "ticket": 1, "why": why}
 
 
-def test_a_write_that_was_called_lost_and_takes_effect_is_wavetanks_own_fault(t):
+def test_a_write_that_was_called_lost_and_takes_effect_fails_the_run(t):
     """No input has reached n1, so nothing suggests that it still has the entry."""
     result = play(
         t,
@@ -110,8 +110,7 @@ def test_a_write_that_was_called_lost_and_takes_effect_is_wavetanks_own_fault(t)
             step("n1", commit=3),
         ],
     )
-    result.expect(4, err="write_called_lost_took_effect")
-    assert "a bug in wavetank itself" in result.err
+    result.expect(1, out="applies the entry 2@1, which no later leader could still have got")
 
 
 def test_a_library_may_still_hold_an_entry_of_a_message_that_it_has_received(t):

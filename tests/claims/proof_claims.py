@@ -22,7 +22,7 @@ OWN_SEED = r"(?P<own_seed> \(shown only for this seed\))?"
 VIOLATION = re.compile(
     r"^It (?:fails in the same way (?:with only (?P<kept>\d+) of|(?P<none>without))"
     rf"|needs(?: each of)?) its (?:only fault|(?P<all>\d+) faults){OWN_SEED}"
-    r"(?:, but then fails with (?P<seeds>\d) of 3 other seeds,\n"
+    r"(?:, but with only (?P<seeds>\d) of 3 other seeds,\n"
     r"so a line may only shift the timing)?[.:]\n(?P<rows>(?: +\d+  .*\n)*)",
     re.M,
 )

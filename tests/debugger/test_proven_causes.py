@@ -20,6 +20,10 @@ STALE_READ = (
     "cluster 3; bug read_unconfirmed; preset elected n3; crash n2; restart n2; heartbeat n3; "
     'settle; isolate n3; elect n1; read n3 "get"'
 )
+HIDDEN_BY_PAUSE = (
+    "cluster 3; elect n1; isolate n1; advance 600ms; heal; advance 200ms; pause n1; "
+    "advance 30ms; expect n2 follows n1"
+)
 WRITE = 'propose n1 "add 1" as w; settle; expect w ok'
 IGNORED = (
     'cluster 3; elect n1; ignore n1 -> n3 AppendEntries "stuck"; propose n1 "add 7" as w; '
@@ -149,3 +153,15 @@ def test_the_cause_on_a_library_does_not_depend_on_the_wait(t, wait):
     )
     r = run(t, script, "--engine", built_engine("hashicorp", "hashicorp"))
     assert re.search(r"^It passes without .*line 12\b", r.expect(1).out, re.M), r.out
+
+
+def test_a_needless_fault_loses_even_the_only_sentence_of_a_reason(t):
+    r = run(t, HIDDEN_BY_PAUSE).expect(1, out="It passes without line 3.\n")
+    r.expect(1, out="was cut (line 3)", not_out="paused")
+
+
+def test_the_key_c_arrives_at_the_proven_cause_of_a_violation(t):
+    path = write(t, STALE_READ)
+    screens = "".join(last_frame(t, (120, 50), "c" * n, path) for n in range(6))
+    seq = re.search(r"a proven cause of the failure: E(\d+) > isolate n3", screens)[1]
+    assert f"event {seq} of " in screens

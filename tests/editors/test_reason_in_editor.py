@@ -1,5 +1,7 @@
 """The editor's diagnostic has the report's reason."""
 
+import re
+
 import pytest
 from lsp_session import opened, session
 
@@ -11,7 +13,7 @@ from lsp_session import opened, session
 def test_the_failed_line_has_the_paragraph_of_the_report(t, last_line):
     text = f"cluster 4\nelect n1\npartition n1 n2 | n3 n4\n{last_line}\n"
     report = t.wavetank("run", "--no-trace", t.write("x.scenario", text)).expect(1).out
-    paragraph = report[report.index("Why it ") :].split("\n\n")[0]
+    paragraph = re.search(r"^Why it .*(\n  .*)+", report, re.M)[0]
     [reply] = session(t, opened(t, text))
     [diagnostic] = reply["params"]["diagnostics"]
     assert "line 3" in paragraph and paragraph in diagnostic["message"]

@@ -50,7 +50,7 @@ static void put_claim(const trace_proof *proof, sim_text *out)
         sim_text_put(out, " (shown only for this seed)");
     else if (proof->reach == TRACE_NEEDS_ITS_SEED)
         sim_text_format(out,
-                        ", but then fails with %" PRIu32 " of %d other seeds,\n"
+                        ", but with only %" PRIu32 " of %d other seeds,\n"
                         "so a line may only shift the timing",
                         proof->failing_seeds, TRACE_PROOF_SEEDS);
 }

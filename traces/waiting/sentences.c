@@ -511,7 +511,7 @@ static void drop_cleared_faults(inquiry *q)
     const trace_proof *proof = trace_proof_of(q->t, q->later_seq ? q->later_seq : q->seq);
     if (!proof || proof->kind != TRACE_PASSES_WITHOUT)
         return;
-    for (uint32_t i = q->sentences_n; i-- && q->sentences_n > 1;)
+    for (uint32_t i = q->sentences_n; i--;)
         if (!q->sentences[i].is_row && place_of(q->ranks[i]) != WAIT_SUBJECT &&
             shows_only_cleared_lines(proof, &q->sentences[i]))
             remove_sentence(q, i);

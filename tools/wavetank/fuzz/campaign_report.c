@@ -19,7 +19,7 @@
 enum { DIFFERENCES_IN_FULL = 3 };
 
 const char campaign_unverified_note[] =
-    "The reason could not be verified: no change is known that makes the line hold.\n"
+    "The reason could not be verified: no suggested change makes the line hold.\n"
     "Shrinking has kept only the failure, and the reasons that its report gives, if any.";
 
 const char campaign_scripted_note[] =

@@ -6,13 +6,15 @@
  *
  *     failed expectation  ->  lost AppendEntries  ->  the command `partition`
  *
- * The trail is remembered, so that further presses of `c` stay on it. */
+ * The trail is remembered, so that further presses of `c` stay on it.  Where nothing else leads
+ * on, `c` goes to the latest earlier fault that reruns have proven to cause the failure. */
 #include "tools/wavetank/replay/debugger_causes.h"
 #include "scenarios/run/line_effects.h"
 #include "tools/wavetank/replay/debugger_view.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/event_times.h"
 #include "traces/model/fault_events.h"
+#include "traces/model/proof.h"
 #include "traces/model/snapshots.h"
 #include "traces/reason.h"
 #include "traces/text/notation.h"
@@ -74,6 +76,18 @@ static uint64_t circle_behind(const trace *t, const trace_event *e)
     const uint64_t circle = d.circle;
     trace_dependencies_free(&d);
     return circle;
+}
+
+/* The latest command before this event whose line is a proven cause of the failure, or 0. */
+static uint64_t proven_cause_before(const trace *t, const trace_event *e)
+{
+    if (!t->proof || e->seq > t->proof->failure)
+        return 0;
+    for (const trace_event *x = e; x-- > t->events;)
+        if (x->kind == SIM_EVENT_COMMAND && x->line != e->line &&
+            trace_proof_cites(t->proof, x->line))
+            return x->seq;
+    return 0;
 }
 
 /* The first of these that exists wins:
@@ -214,8 +228,9 @@ uint64_t debugger_cause(debugger_outages *d, uint64_t seq, const char **words)
     const uint64_t direct = direct_cause(d->t, e);
     const uint64_t next = next_on_trail(d, seq, direct);
     if (!next) {
-        *words = why_no_cause(d->t, e);
-        return 0;
+        const uint64_t proven = proven_cause_before(d->t, e);
+        *words = proven ? "a proven cause of the failure:" : why_no_cause(d->t, e);
+        return proven;
     }
     *words = next == direct ? NULL : trail_words(d, e, &d->t->events[next - 1]);
     if (!*words && e->kind == SIM_EVENT_RESTART && next != e->cause)
