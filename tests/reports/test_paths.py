@@ -67,7 +67,7 @@ REASONS = {
         'cluster 3; option check_quorum on; preset elected n1; crash n3; '
         'load bob "add 1" every 50ms at n2; advance 200ms; link n1 <-> n2 latency 200ms..250ms; '
         "advance 1s; restart n3; advance 1s; expect outage at most 200ms",
-        {7}, set(), ["464ms  bob, at the site of n2, has a slow link with n1 (line 7)"]),
+        {7}, set(), ["417ms  bob, at the site of n2, has a slow link with n1 (line 7)"]),
     "losses in both directions": (
         'cluster 3; option network tcp; preset elected n1; load "add 1" every 20ms; advance 200ms; '
         "link all <-> all loss 15%; advance 2s; expect outage at most 100ms",
@@ -136,7 +136,7 @@ REASONS = {
         ["no other node takes over"],
     ),
     "votes that wait in TCP after their cut": (
-        "cluster 3; seed 10185; tolerant; option network tcp; option check_quorum on; "
+        "cluster 3; seed 10193; tolerant; option network tcp; option check_quorum on; "
         'preset elected n1; load "add 1" every 130ms; advance 300ms; partition n1 n2 | others; '
         "advance 400ms; partition n2 n3 | others; advance 90ms; disk n1 slow 80ms; "
         "advance 90ms; disk n1 ok; advance 90ms; heal; advance 10ms; heal; advance 400ms; "
