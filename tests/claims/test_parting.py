@@ -3,6 +3,7 @@
 import re
 import shlex
 import sys
+from pathlib import Path
 
 import parting_claims
 import pytest
@@ -49,7 +50,7 @@ def test_the_step_has_the_input_both_deeds_and_the_librarys_lines(t):
         "    etcd 3.7.0 sends nothing",
         "      | INFO: 2 [term: 2] ignored a MsgHeartbeat message with lower term from 1 [term: 1]",
     ]
-    assert "\n".join(out.splitlines()[1:5]) in (ROOT / "docs/reference/reports.md").read_text()
+    assert "\n".join(out.splitlines()[1:5]) in Path(ROOT, "docs/reference/reports.md").read_text()
     check_none(problems(t, out))
     for old, new in (
         ("line 8: n2", "line 7: n2"),
