@@ -451,3 +451,15 @@ def test_logs_of_hashicorp_agree_with_the_simulator(t):
 
 def test_logs_of_raft_rs_agree_with_the_simulator(t):
     compare_with_truth(t, "tikv", "rust/release/tikv")
+
+
+@pytest.mark.parametrize(
+    ("error", "why"),
+    [("no answer (timeout)", "no answer (timeout)"), ("failed (dial: refused)", "refused")],
+)
+def test_the_reason_for_a_lost_peer_has_both_parentheses_or_none(t, error, why):
+    fields = {"msg": "peer became inactive", "peer-id": "c3", "error": error}
+    lines = [{"msg": "a1 became leader at term 4"}, fields]
+    stamp = {"level": "info", "ts": "2025-03-01T02:00:00.000Z"}
+    imported(t, t.write("a.log", "".join(json.dumps(stamp | x) + "\n" for x in lines)))
+    assert f'cannot reach c3: {why}"' in t.read(OUT)

@@ -275,3 +275,23 @@ def test_no_control_character_reaches_a_picture(t, code):
     for name in "a.svg", "a.mmd", "a.puml", "a.txt":
         t.wavetank("render", t.write("b.trace.jsonl", trace), "-o", name).expect(0)
         assert chr(code) not in t.read(name)
+
+
+def test_a_snapshot_that_is_sent_again_stands_above_the_entries_that_wait_for_it(t):
+    text = LED + "crash n3\n" + 'propose n1 "add 1"\n' * 6 + "settle\nsnapshot n1\nrestart n3\n"
+    text += "heartbeat n1\nsettle until message n3 -> n1 InstallSnapshotReply\n"
+    text += 'drop n3 -> n1 InstallSnapshotReply\npropose n1 "add 10"\nawait n3 state "16" within 2s\n'
+    told = story(t, text + ROUTINE)
+    assert re.search(r'(?s)dropped.*"add 10" to n2:.*InstallSnapshot n1 → n3.*n3 appends 8@1', told)
+
+
+def test_a_story_under_a_load_draws_the_first_append_that_a_cut_takes(t):
+    text = LED + 'load "add 1" every 50ms\nadvance 200ms\nisolate n1\nadvance 1s\nheal\n'
+    told = story(t, text + "advance 500ms\n" + ROUTINE)
+    assert re.search(r"AppendEntries n1 → n2 n3 .*lost: cut \(\d+ more follow\)", told)
+
+
+def test_the_logs_of_a_story_put_in_parentheses_what_no_node_has_committed(t):
+    text = LED + ROUTINE + 'isolate n1\npropose n1 "add 1"\nsettle\n'
+    render(t, text, "a.mmd").expect(0, err="drew the story")
+    assert "in parentheses: not committed" in t.read("a.mmd")

@@ -4,12 +4,11 @@
  *
  *     named      a `deliver` line moves it, and no other
  *     evidence   its arrival is a marked step of the failure, or that of a fact or a loss
- *     displaced  it was forged, copied, held or delayed, or an end has stopped or started
- * since; but that is no news about a heartbeat that arrives in time scripted   `ignore` or
- * `refuse` has caught it, or `inject` has given it a reason lost       the script's request
- * behind it is delayed, or waits at the next fault answered   its reply has an episode, and no
- * other episode shows its entries outdated   it is an append or a snapshot of a term that its
- * receiver has left
+ *     displaced  it was forged, copied, held or delayed, or has outlasted a crash or a start
+ *     scripted   `ignore` or `refuse` has caught it, or `inject` has given it a reason
+ *     lost       the script's request behind it is delayed, or waits at the next fault
+ *     answered   its reply has an episode, and no other episode shows its entries
+ *     outdated   it is an append or a snapshot of a term that its receiver has left
  *
  * A run with a load has too many of the following, so they count only in other runs:
  *
@@ -17,9 +16,9 @@
  *     lossy      a lossy link takes it while such a delayed request waits
  *     disk       it acknowledges entries while some disk is slow or held
  *     rare       it is no vote, append or snapshot, and no reply to one, such as TimeoutNow
- *     campaign   it belongs to a campaign that fails, or asks for a vote before its sender
- * wins, or grants that winner a pre-vote cut        it is the first that a cut takes on its
- * link
+ *     repeated   it is a snapshot that its receiver has already
+ *     campaign   it belongs to a failed campaign, or is a winner's request or pre-vote
+ *     cut        it is the first that a cut takes on its link; under a load, only an append
  *
  * A step-down, a repair, an installation or the late outcome of a request names the message
  * that causes it, in its own episode.
@@ -180,6 +179,13 @@ static bool is_outdated(const episode_survey *s, const trace_event *delivery)
            m->head.term < episode_node(s, m->head.to)->term;
 }
 
+static bool repeats_snapshot(const episode_survey *s, const trace_event *delivery)
+{
+    const trace_envelope *m = trace_envelope_of(delivery);
+    return sim_is_request(m->kind, SIM_RPC_SNAPSHOT) && trace_fields_of(m).has_last &&
+           trace_fields_of(m).last.index <= episode_node(s, m->head.to)->snapshot.index;
+}
+
 /* Events are asked about in their order, so all searches together pass the trace once. */
 static const trace_event *fault_after(const episode_survey *s, const trace_event *e)
 {
@@ -314,7 +320,8 @@ static bool matters(const episode_survey *s, const trace_event *e)
         trace_is_empty_append(m) && e->at_us - trace_send_of(s->t, e)->at_us <= LATE_US;
     return (outlasted_lifecycle(s, e) && !is_timely_heartbeat) || is_refusal(m) ||
            has_waited_for_disk(s, e) ||
-           (!s->story->is_brief && acknowledges_during_disk_fault(s, e));
+           (!s->story->is_brief &&
+            (acknowledges_during_disk_fault(s, e) || repeats_snapshot(s, e)));
 }
 
 /* ---- a message ---- */
@@ -584,7 +591,9 @@ static void read_routine_loss(episode_survey *s, const trace_event *drop)
         count_reply(s, kind->message, drop);
         return;
     }
-    if (s->has_load || s->story->is_brief || drop->as->message.drop != SIM_DROP_CUT ||
+    const bool may_delay_load = trace_envelope_of(drop)->rpc == TRACE_RPC_APPEND;
+    if ((s->has_load && !may_delay_load) || s->story->is_brief ||
+        drop->as->message.drop != SIM_DROP_CUT ||
         sim_has(s->messages->cut_before[head->from], head->to))
         return;
     kind->message = tell(s, drop, /*stands_alone=*/false);
