@@ -54,7 +54,7 @@ CASES = {
     "a lucky seed": pytest.param(
         LUCKY_VOTE,
         "other seeds,\nso a line may only shift the timing:\n",
-        [("with 0 of 3", "with 2 of 3"), ("  bug vote_twice\n", "")],
+        [("with only 0 of 3", "with only 2 of 3"), ("  bug vote_twice\n", "")],
         marks=pytest.mark.slow,
     ),
     "the shortest form": pytest.param(
