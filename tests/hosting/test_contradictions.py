@@ -468,7 +468,7 @@ def test_a_wrong_trial_can_be_replayed(t):
 @pytest.mark.slow
 def test_a_trial_that_only_misses_its_goal_is_replayed_with_annotations(t):
     done = t.wavetank("check", "--engine", c_engine(t, ("raft_elect(s->raft);", ";"))).expect(1)
-    replay_of(t, done).expect(1, out=["timeout n1", "n1 started no election"])
+    replay_of(t, done).expect(1, out=["timer of n1 fires", "n1 starts no election"])
 
 
 @pytest.mark.slow

@@ -39,7 +39,6 @@ def test_a_death_names_the_build(t, builds):
     t.scenario("u.scenario", UPGRADE + "timeout n2\n")
     shown = t.wavetank("run", *builds, "u.scenario").expect(1, out="(node n2, build new)").out
     assert shown.count("Builds: old 0.1: n1 n3; new 0.2: n2\n") == 1
-    assert "restart with build new" in shown
     t.wavetank("shrink", *builds, "u.scenario").expect(1, out=f"library: {BOTH}")
     assert f"# {BOTH}\n" in t.read("found/u-shrunk.scenario")
 

@@ -207,6 +207,11 @@ bool trace_command_is_about_noop(const trace_event *e)
            !strstr(text, "->"); /* a node may have that name */
 }
 
+const char *trace_slow_disk_time(const trace_event *command)
+{
+    return last_word(command);
+}
+
 /* The last word is the amount: "-20ms" or "+5%". */
 bool trace_clock_change(const trace_event *command, int64_t *amount)
 {

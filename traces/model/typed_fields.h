@@ -150,6 +150,8 @@ bool trace_heals_all(const trace_event *e);
 bool trace_command_checks(const trace_event *e);
 /* Whether it is a `hold noop` or a `release noop`. */
 bool trace_command_is_about_noop(const trace_event *e);
+/* "80ms" of the command `disk n2 slow 80ms`, or NULL. */
+const char *trace_slow_disk_time(const trace_event *command);
 /* The microseconds of a `skew`, or the parts per million of a `drift`.  False: it has none. */
 bool trace_clock_change(const trace_event *command, int64_t *amount);
 /* The name of the library's assertion that is violated, in double quotes. */

@@ -64,7 +64,8 @@ static void lose_call(void *self, pool_worker *w, const pool_loss *loss)
 bool pool_call(pool_function function, pool_loss *loss)
 {
     assert(!cmd_interrupted); /* the caller could not tell that from a loss */
-    outside_reuse(false);     /* the child must not share a waiting program with this process */
+    if (!function.runs_only_core)
+        outside_reuse(false); /* the child must not share a waiting program with this process */
     if (pool_is_in_worker())  /* only the main process may ask for a direct call */
         function.loads = false;
     single_call call = {.function = function, .loss = loss};

@@ -143,6 +143,7 @@ typedef struct pool_function {
     /* In the main process, it may call a line library directly, and is then repeated as with
      * `repeats_tasks`. */
     bool loads;
+    bool runs_only_core; /* so a library's waiting program can stay */
 } pool_function;
 
 /* Calls the function in a new worker.  Returns false if the worker was lost; the caller then

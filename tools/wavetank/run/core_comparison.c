@@ -141,8 +141,9 @@ bool run_put_comparison(const run_settings *s, const scenario *failed, const run
     /* A forged message can make the built-in core abort, so its runs get a process. */
     comparison c = {.failed = failed, .over = &s->over, .ran = ran};
     pool_loss loss = {0};
-    const bool has_answer =
-        pool_call((pool_function){.call = compare, .data = &c, .bytes = sizeof c}, &loss);
+    const bool has_answer = pool_call(
+        (pool_function){.call = compare, .data = &c, .bytes = sizeof c, .runs_only_core = true},
+        &loss);
     sim_text_free(&loss.output);
     if (!has_answer || !c.passes)
         return false;
