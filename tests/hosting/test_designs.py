@@ -90,13 +90,14 @@ def test_a_vote_counts_only_in_its_term(t):
 
 
 @pytest.mark.slow
-def test_a_check_that_passes_leaves_the_waiver_of_its_random_runs_to_the_search(t):
+def test_a_check_that_passes_leaves_the_waiver_of_its_random_runs_to_a_finding(t):
     commits = "        self._commit_up_to(min(m.commit, match))\n"
     early = "        if len(self.voters) <= 3 and m.entries and m.entries[-1].term == m.term:\n"
     early += "            self._commit_up_to(match)  # this node and its leader are a majority\n"
     mine = edited(t, python(commits, commits + early))
     t.wavetank("check", *mine).expect(0, out="so run `wavetank fuzz`", not_out="--waive")
-    t.wavetank("fuzz", *mine, "--seeds=1..6").expect(1, out="--waive follower_commit_is_bounded")
+    found = t.wavetank("fuzz", *mine, "--seeds=1..6").expect(1).out.split()[-1]
+    t.wavetank("run", *mine, found).expect(1, out="--waive follower_commit_is_bounded")
 
 
 @pytest.mark.slow
