@@ -38,7 +38,10 @@ advance 2s
 # A new leader commits nothing for six heartbeats, as one does that waits for a lease to end.
 DEFERRED_COMMIT = [
     (FIELD, FIELD + "    int defer;\n"),
-    ("    r->match[r->id] = r->durable;\n", "r->match[r->id] = r->durable; if (r->defer) return;\n"),
+    (
+        "    r->match[r->id] = r->durable;\n",
+        "r->match[r->id] = r->durable; if (r->defer) return;\n",
+    ),
     ("    r->role = RAFT_LEADER;\n", "r->role = RAFT_LEADER; r->defer = r->last ? 6 : 0;\n"),
     (
         "        raft_heartbeat(s->raft);\n",

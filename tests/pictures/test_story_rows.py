@@ -280,7 +280,8 @@ def test_no_control_character_reaches_a_picture(t, code):
 def test_a_snapshot_that_is_sent_again_stands_above_the_entries_that_wait_for_it(t):
     text = LED + "crash n3\n" + 'propose n1 "add 1"\n' * 6 + "settle\nsnapshot n1\nrestart n3\n"
     text += "heartbeat n1\nsettle until message n3 -> n1 InstallSnapshotReply\n"
-    text += 'drop n3 -> n1 InstallSnapshotReply\npropose n1 "add 10"\nawait n3 state "16" within 2s\n'
+    text += 'drop n3 -> n1 InstallSnapshotReply\npropose n1 "add 10"\n'
+    text += 'await n3 state "16" within 2s\n'
     told = story(t, text + ROUTINE)
     assert re.search(r'(?s)dropped.*"add 10" to n2:.*InstallSnapshot n1 → n3.*n3 appends 8@1', told)
 

@@ -6,10 +6,10 @@
  *     trace_dependencies_free(&d);
  *
  * Reports, the debugger, pages and pictures all ask here.  The search follows messages and
- * quorums, and the steps that wrote or destroyed the state that those steps used.  It reads only
- * events, so it works for every engine and for stored traces.  It does not prove that an event
- * was necessary, and no chain of events leads to a cut or a pause.  So faults are added and
- * taken away as the trace's proof says (proven_faults.h).  Memory is linear in the events.
+ * quorums, and the steps that wrote or destroyed the state that those steps used.  It reads
+ * only events, so it works for every engine and for stored traces.  It does not prove that an
+ * event was necessary, and no chain of events leads to a cut or a pause.  So faults are added
+ * and taken away as the trace's proof says (proven_faults.h).  Memory is linear in the events.
  *
  * A step is what one server did for one input. It is named by the seq of its first event.
  * The facts of a violation are the two events that contradict each other, such as two elections

@@ -1,7 +1,7 @@
 /* marks.c - see marks.h. */
 #include "traces/causes/marks.h"
-#include "traces/causes/distances.h"
 #include "traces/causes/circle.h"
+#include "traces/causes/distances.h"
 #include "traces/causes/relevance.h"
 #include "traces/conduct/figure_2.h"
 #include "traces/conduct/waived_rules.h"

@@ -2,8 +2,8 @@
  * failure (see dependencies.h). */
 #include "sim/base/compare.h"
 #include "traces/causes/backward_walk.h"
-#include "traces/causes/distances.h"
 #include "traces/causes/dependencies.h"
+#include "traces/causes/distances.h"
 
 enum { RANK_ALWAYS = 0, RANK_NEAREST = 1, NOT_LISTED = DISTANCE_FAR };
 enum { RELAY_PENALTY = 3 };

@@ -4,8 +4,8 @@
  * left out what the failure is about (concerns.h).  Of the connected ones, the furthest on the
  * cluster's way chooses the rule, and that rule's first connected breach is guilty. */
 #include "traces/causes/relevance.h"
-#include "traces/causes/distances.h"
 #include "traces/causes/concerns.h"
+#include "traces/causes/distances.h"
 #include "traces/conduct/figure_2.h"
 
 #include <stdlib.h>

@@ -12,25 +12,25 @@ typedef struct search_generator {
     search_player player;
     search_run *run;
     sim_random random;
-    sim_id nodes;                         /* how many */
-    bool over;                            /* no more moves are played */
-    const volatile bool *stop;            /* as in search_space */
-    bool allowed[MOVE_COUNT];             /* the verbs that this run may use */
-    uint32_t cumulative[MOVE_COUNT];      /* running sum of the verbs' weights */
-    uint32_t noise;                       /* random moves per 64 moves of a tactic */
-    search_verb favorite_work;            /* what tactics ask of a leader, besides proposals */
-    bool is_timed;                        /* time flows, and messages are not moved by hand */
-    bool slow_disk;                       /* a disk was slow, and may still be busy */
-    bool supported[MOVE_COUNT];           /* the verbs that the engine and the options permit */
-    bool has_races;                       /* it stops threads */
-    bool mixes_sizes;                     /* some writes are long */
-    bool exceeds_page;                    /* and some of those are larger than a page */
-    search_patience patience;             /* of its probes */
-    const uint16_t *skipped_from; /* by verb: the first move that it skips, or 0; or NULL */
-    bool omits_steps;                     /* a tactic loses some of its faults and cures */
-    bool splits_voters;                   /* interrupted changes have disjoint majorities */
-    bool follows_repairs;                 /* a server leads soon after its log was rewritten */
-    sim_id repaired;                      /* the latest such server that has not had its turn */
+    sim_id nodes;                    /* how many */
+    bool over;                       /* no more moves are played */
+    const volatile bool *stop;       /* as in search_space */
+    bool allowed[MOVE_COUNT];        /* the verbs that this run may use */
+    uint32_t cumulative[MOVE_COUNT]; /* running sum of the verbs' weights */
+    uint32_t noise;                  /* random moves per 64 moves of a tactic */
+    search_verb favorite_work;       /* what tactics ask of a leader, besides proposals */
+    bool is_timed;                   /* time flows, and messages are not moved by hand */
+    bool slow_disk;                  /* a disk was slow, and may still be busy */
+    bool supported[MOVE_COUNT];      /* the verbs that the engine and the options permit */
+    bool has_races;                  /* it stops threads */
+    bool mixes_sizes;                /* some writes are long */
+    bool exceeds_page;               /* and some of those are larger than a page */
+    search_patience patience;        /* of its probes */
+    const uint16_t *skipped_from;    /* by verb: the first move that it skips, or 0; or NULL */
+    bool omits_steps;                /* a tactic loses some of its faults and cures */
+    bool splits_voters;              /* interrupted changes have disjoint majorities */
+    bool follows_repairs;            /* a server leads soon after its log was rewritten */
+    sim_id repaired;                 /* the latest such server that has not had its turn */
     sim_entry_id ends[SIM_NODES_MAX + 1]; /* of the logs after the previous move */
     search_mixing mixing;                 /* in this run */
     bool may_finish_upgrade;              /* even the last old node may be upgraded */

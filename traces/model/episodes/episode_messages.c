@@ -75,7 +75,7 @@ typedef struct message_survey {
         /* The latest of each, or NULL. */
         const trace_event *stopped_or_started, *outdated, *disk_released;
         uint64_t voted_term;
-        sim_set told_votes; /* for this node, in that term */
+        sim_set told_votes;    /* for this node, in that term */
         bool has_told_refusal; /* of entries, and it has appended none since */
     } nodes[SIM_NODES_MAX + 1];
 } message_survey;

@@ -207,7 +207,8 @@ public class ProtocolTest {
     };
     assertEquals("{'do':[{'do':'restored','index':1},"
         + "{'do':'applied','index':2,'data':'1 add 1','digest':'d','term':3},{'do':'wake','at':5},"
-        + "{'do':'wake','stop':true},{'do':'want_snapshot'}],'match':{'n2':2,'n3':0}}", start(EMPTY));
+        + "{'do':'wake','stop':true},{'do':'want_snapshot'}],'match':{'n2':2,'n3':0}}",
+        start(EMPTY));
   }
 
   @Test
