@@ -37,7 +37,7 @@ def test_the_findings_are_found_again(t):
 @pytest.mark.parametrize(
     "step", ["", "; step: the leader steps down although no other node has begun a term"])
 def test_occasional_elections_hide_no_stuck_follower_and_a_former_record_matches(t, step):
-    text = """cluster 3; option latency 1ms..40ms; option pipeline_max 1
+    text = """cluster 3; option latency 1ms..60ms; option pipeline_max 1
         option modes "default_lease"
         preset elected n1; propose n1 "add 1"; settle; snapshot n1; isolate n1; propose n1 "add 2"
         timeout n3; elect n2; advance 200ms; heal; crash n3

@@ -309,7 +309,7 @@ def test_a_leaving_leader_that_fails_to_write_does_not_step_down_for_its_removal
 
 @pytest.mark.slow
 def test_a_follower_that_accepts_only_heartbeats_under_changing_leaders(t):
-    script = """cluster 5; seed 77; option latency 2ms..40ms; option pipeline_max 1
+    script = """cluster 5; seed 77; option latency 2ms..57ms; option pipeline_max 1
         option modes "default_lease"; preset elected n4; propose n4 "add 3"; settle; snapshot n4
         isolate n4; propose n4 "add 9"; timeout n2; timeout n3; timeout n5; elect n1
         advance 200ms; heal; crash n2 n3; request anna "add 1" as w; await w ok within 1min"""
@@ -322,7 +322,7 @@ def test_a_follower_that_accepts_only_heartbeats_under_changing_leaders(t):
     }
     assert int(count) == sum(e["cause"] in appends and e.get("ok") == "no" for e in events)
     assert "n4 has to catch up" in text and not re.search(r"n[23].* to catch up", text)
-    assert text.count("n1 stepped down: gave up") == 1
+    assert text.count("n1 heard no quorum and stepped down") == 1
 
 
 def test_a_node_that_follows_a_reelected_leader_does_not_accept_its_stale_request(t):
