@@ -47,8 +47,9 @@ def test_a_commit_is_shown_with_the_disks_report_about_its_index(t):
     text = "cluster 3; bug durable_by_index; preset elected n3; hold persisted n3; "
     text += 'propose n3 "add 1"; ' * 3 + "timeout n2; settle only n1 n2; settle; elect n3; "
     text += 'hold disk n3; propose n3 "add 1"; release persisted n3; settle only n2 n3'
-    out = report(t, text)
-    assert "entry 4, up to 4@1" in out and "up to 3@3" not in out
+    with_causes = t.wavetank("run", t.write("y.scenario", text.replace("; ", "\n"))).expect(1).out
+    for out in report(t, text), with_causes:
+        assert "entry 4, up to 4@1" in out and "up to 3@3" not in out
 
 
 @pytest.mark.slow

@@ -80,7 +80,8 @@ static void try_step(selection *s, uint64_t step, size_t lines_max)
     s->is_shown[step] = lines_of(s) <= lines_max;
 }
 
-/* A report that lists the causes of its violation has set the scene with them. */
+/* A report that lists the causes of its violation has set the scene with them, so their own
+ * steps come last. */
 static void add_context(const trace *t, selection *s)
 {
     const trace_proof *proof = trace_proof_of(t, s->d->failure);
@@ -90,6 +91,9 @@ static void add_context(const trace *t, selection *s)
     const size_t lines_max = lists_causes ? LINES_MAX - CONTEXT_LINES_MIN
                                           : sim_max(lines_of(s) + CONTEXT_LINES_MIN, LINES_MAX);
     for (uint32_t i = 0; i < n; i++)
+        if (!lists_causes || !trace_proof_cites(proof, t->events[order[i] - 1].line))
+            try_step(s, order[i], lines_max);
+    for (uint32_t i = 0; lists_causes && i < n; i++)
         try_step(s, order[i], lines_max);
 }
 
