@@ -242,7 +242,8 @@ static const struct {
 } asked[] = {
     {"pre_vote", "on", SIM_LACKS_PRE_VOTE, "ask before it stands for election"},
     {"check_quorum", "on", SIM_LACKS_CHECK_QUORUM, "step down when it hears no majority"},
-    {"disruption_guard", "on", SIM_LACKS_GUARD, "refuse its vote while it hears a leader"},
+    {"disruption_guard", "on", SIM_LACKS_GUARD,
+     "refuse its vote while it hears a leader, unless check_quorum is on"},
     {"lease_reads", "on", SIM_LACKS_LEASE_READ, "answer reads by a lease"},
     {"batch_max", "2", SIM_LACKS_BATCH_MAX, "limit the entries of a message"},
     {"batch_max", "2", SIM_LACKS_LIMITS & ~SIM_LACKS_BATCH_MAX, NULL},
