@@ -133,7 +133,7 @@ static sim_claim claim_of_reply(const trace_envelope *reply)
 
 sim_claim trace_claim_of(const trace_envelope *m)
 {
-    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* nobody may have entered its term yet */
+    if (m->kind.topic == SIM_RPC_PRE_VOTE) /* it names a term that has perhaps not begun */
         return (sim_claim){.kind = SIM_CLAIM_FUTURE};
     return m->reply ? claim_of_reply(m) : claim_of_request(m);
 }

@@ -194,7 +194,7 @@ static void add_ignoring(reader *r, const trace_event *e, const char *why)
                        .omission = "does not ignore it"});
 }
 
-/* Almost every step changes whom a node follows, so that is told only if it is the fact. */
+/* Many steps change whom a node follows, so that is told only if the failed condition asks. */
 static void add_leader(reader *r, const trace_event *e)
 {
     if (r->step->fact.kind != PARTING_LEADER || !(e->delta->changed & SIM_STATE_LEADER))

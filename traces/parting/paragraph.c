@@ -164,7 +164,7 @@ static bool gives_up(const parting_side *side, const trace_event *input)
 }
 
 /* A `timeout` moves all clocks, but fires only one timer.  So a leader that reads its clock can
- * find that nobody has answered it for long. */
+ * conclude that its followers have been silent, and step down. */
 static void put_skipped_time(const parting_side *side, const trace_event *input, sim_text *out)
 {
     if (!gives_up(side, input))

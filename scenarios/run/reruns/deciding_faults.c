@@ -5,7 +5,8 @@
  * 2. A pass is confirmed with other seeds, with which the unchanged scenario must not pass.  If
  *    none is, the passes without a named fault stand, but only for this seed.
  * 3. Other faults are cleared if the line fails alike without all of them, and the scenario
- *    still passes without a cause.  Together, because each of two faults may be enough. */
+ *    still passes without a cause.  They are deleted together: if either of two cuts
+ *    fails the line, deleting one at a time would clear both. */
 #include "scenarios/run/reruns/proof_trials.h"
 #include "traces/waiting/waiting.h"
 

@@ -183,7 +183,7 @@ static bool repeats_snapshot(const episode_survey *s, const trace_event *deliver
 {
     const trace_envelope *m = trace_envelope_of(delivery);
     if (s->wanted && s->wanted->told_by[delivery->seq])
-        return false; /* it is told or counted with its reply */
+        return false; /* the row of its reply has already given it a row or a count */
     return sim_is_request(m->kind, SIM_RPC_SNAPSHOT) && trace_fields_of(m).has_last &&
            trace_fields_of(m).last.index <= episode_node(s, m->head.to)->snapshot.index;
 }
