@@ -165,3 +165,9 @@ def test_the_key_c_arrives_at_the_proven_cause_of_a_violation(t):
     screens = "".join(last_frame(t, (120, 50), "c" * n, path) for n in range(6))
     seq = re.search(r"a proven cause of the failure: E(\d+) > isolate n3", screens)[1]
     assert f"event {seq} of " in screens
+
+
+def test_the_path_of_a_request_does_not_blame_a_needless_fault(t):
+    script = "cluster 5; elect n2; crash n3; partition n2 n4 | n1 n3 n5; "
+    script += 'propose n2 "add 4" as w; await w ok within 200ms'
+    run(t, script).expect(1, out="It passes without line 4.", not_out="(line 3)")
