@@ -19,7 +19,7 @@ TOLERANT = (
     "if it is meant to change nothing, add the line 'tolerant', which covers the whole file: "
     "any line may then do nothing"
 )
-TO_WRITE = "to make n2 write, put a 'propose' at n1 and 'settle' after it"
+TO_WRITE = "to make n2 write, put a 'propose leader' and 'settle' after it"
 SKIPS = "skips all delays; in its place, let time run with 'advance' or 'await'"
 TO_LEADER = "to ask the leader, write 'leader' in place of the node"
 MEANT = "if the refusal is meant, add 'as w', and then write after it: expect w refused"
@@ -50,7 +50,7 @@ HINTS: dict[str, list[str]] = {
     f"{LED}; hold disk n2; {WRITE}; settle; sync n2[-; sync n2]": ["remove it"],
     f"{LED}; {WRITE}[-; sync n1]": ["remove it; only a held or a slow disk keeps a write pending"],
     f"{LED}; fail app n2[+; {WRITE}; advance 1s]": [
-        "to give n2 a command, put a 'propose' at n1 and 'advance' after it", TOLERANT],
+        "to give n2 a command, put a 'propose leader' and 'advance' after it", TOLERANT],
     # Links.
     f"{LED}; hold n1 -> n2; settle": [TOLERANT],
     f'{LED}; ignore n2 -> n1 AppendEntries "x"; {WRITE}; settle': [TOLERANT],
@@ -151,6 +151,13 @@ def test_the_hint_for_a_refusal_works_with_every_seed(t: Case) -> None:
     out = run(t, script, "--no-trace", "--seeds", "1..6").expect(1, not_out="6 of 6").out
     hint = re.findall(r"write after it: (.*)", out)[0]
     run(t, f"{script}; {hint}", "--no-trace", "--seeds", "1..6").expect(0)
+
+
+def test_the_hint_for_a_write_works_with_every_seed(t: Case) -> None:
+    script = "cluster 3; await leader within 2s; advance 300ms; hold disk followers"
+    out = run(t, script, "--no-trace", "--seeds", "1..6").expect(1).out
+    command, then = re.findall(r"put a '(.*?)' and '(.*?)' after it", out)[0]
+    run(t, f'{script}; {command} "add 1"; {then}', "--no-trace", "--seeds", "1..6").expect(0)
 
 
 @pytest.mark.parametrize(

@@ -31,14 +31,15 @@ static lang_watch watch_of_writes(const lang_run *r, const lang_effect *effect, 
     return w;
 }
 
-/* then: the command that brings the write to the node. */
+/* then: the command that brings the write to the node.  The hint names no node as the leader,
+ * because another seed may elect another one. */
 static const char *hint_for_write(lang_run *r, const lang_watch *w, const char *then)
 {
     if (!w->leader)
         return NULL;
     return lang_format(&r->out->arena,
-                       "to make %s write, put a 'propose' at %s and '%s' after it",
-                       lang_name(r, w->node), lang_name(r, w->leader), then);
+                       "to make %s write, put a 'propose leader' and '%s' after it",
+                       lang_name(r, w->node), then);
 }
 
 /* mark: the writes that were done before. */
@@ -487,8 +488,8 @@ static lang_miss explain_app(lang_run *r, const lang_watch *w)
                                              : ""),
         w->leader
             ? lang_format(&r->out->arena,
-                          "to give %s a command, put a 'propose' at %s and 'advance' after it",
-                          lang_name(r, w->node), lang_name(r, w->leader))
+                          "to give %s a command, put a 'propose leader' and 'advance' after it",
+                          lang_name(r, w->node))
             : NULL};
 }
 
