@@ -210,10 +210,24 @@ scenario_played scenario_session_begin(scenario_session *session)
     return play(session, session->book->head);
 }
 
+/* A book is larger than the processor's cache, and the interpreter would wait for each of these
+ * places in turn. */
+static void prefetch(const lang_step *step)
+{
+    enum { CACHE_LINE_BYTES = 64 };
+    __builtin_prefetch(step->text);
+    for (size_t at = 0; at < sizeof *step->args; at += CACHE_LINE_BYTES)
+        __builtin_prefetch((const char *)step->args + at);
+    __builtin_prefetch(&step->args->details);
+}
+
 scenario_played scenario_session_play(scenario_session *session, uint32_t form)
 {
     const passage p = session->book->passages[form];
-    return p.n ? play(session, p) : (scenario_played){.was_skipped = true};
+    if (!p.n)
+        return (scenario_played){.was_skipped = true};
+    prefetch(p.steps);
+    return play(session, p);
 }
 
 void scenario_session_end(scenario_session *session)

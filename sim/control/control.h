@@ -14,21 +14,22 @@ typedef struct sim_limit {
     uint32_t *tally; /* [(from * (nodes + 1) + to) * types + type]; NULL: not near yet */
 } sim_limit;
 
-SIM_COLD void sim_limit_tally_near(const sim *t, sim_limit *l, const sim_message *m);
+void sim_limit_tally_near(const sim *t, sim_limit *l, const sim_message *m);
 /* A message is about to arrive. */
 static inline void sim_limit_tally(const sim *t, sim_limit *l, const sim_message *m)
 {
     if (l->tally)
         sim_limit_tally_near(t, l, m);
 }
-SIM_COLD bool sim_limit_near(const sim *t, sim_limit *l, sim_error *error);
+bool sim_limit_near(const sim *t, sim_limit *l, sim_error *error);
 enum { SIM_LIMIT_NEAR = 4096 }; /* so many before the end, what moves is counted */
 /* Counts one; false with the error when that passes the limit. */
 static inline bool sim_limit_count(const sim *t, sim_limit *l, sim_error *error)
 {
-    return SIM_LIKELY(++l->count + SIM_LIMIT_NEAR < l->most) || sim_limit_near(t, l, error);
+    return SIM_LIKELY(++l->count + SIM_LIMIT_NEAR < l->most) ||
+           (l->tally && l->count <= l->most) || sim_limit_near(t, l, error);
 }
-void sim_limit_end(sim_limit *l);
+void sim_limit_end(const sim *t, sim_limit *l);
 /* True, with the error, when the caller wants to stop. */
 static inline bool sim_is_stopped(const sim *t, sim_error *error)
 {

@@ -258,6 +258,6 @@ bool sim_settle(sim *t, sim_set only, sim_until_fn *until, void *self, sim_error
         return false;
     sim_limit limit = {.most = t->options.settle_limit, .verb = "settle"};
     bool settled = settle(t, only, until, self, &limit, error);
-    sim_limit_end(&limit);
+    sim_limit_end(t, &limit);
     return settled;
 }

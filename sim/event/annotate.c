@@ -367,6 +367,11 @@ void sim_omit_annotations(sim *t)
     t->omits_annotations = true;
 }
 
+bool sim_has_command_observer(const sim *t)
+{
+    return t->shown_kinds >> SIM_EVENT_COMMAND & 1;
+}
+
 void sim_annotate(sim *t, sim_event *event)
 {
     if (!event->node) {

@@ -77,30 +77,38 @@ static const char *row_of(review *r, const char *deed)
     return sim_arena_keep(&r->out->arena, &row);
 }
 
+static bool is_step_rule(conduct_rule rule)
+{
+    for (check_rule step = RULE_COUNT - 1; check_rule_is_about_a_step(step); step--)
+        if (strcmp(check_rules[step].id, trace_rules[rule].name) == 0)
+            return true;
+    return false;
+}
+
 trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
                             const trace_event *step, const char *format, ...)
 {
     assert(step && rule < CONDUCT_RULE_COUNT);
-    sim_text deed = sim_text_formatted("%s ", s->name);
-    SIM_TEXT_FORMAT_REST(&deed, format);
-    sim_text_char(&deed, '.');
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     trace_breach *b = &out->at[out->n];
     /* An excused breach stays beyond the end of the list, where the caller can fill it in. */
-    const bool is_of_safety =
-        check_rule_is_about_a_step(check_rule_named(trace_rules[rule].name));
+    const bool is_of_safety = is_step_rule(rule);
     const bool is_wanted =
         (is_of_safety || !r->only_safety) && trace_model_seq(r->model) >= r->judged;
-    if (is_wanted && !is_excused_by_error(s, rule, step))
-        out->n++;
     *b = (trace_breach){.rule = &trace_rules[rule],
                         .seq = step->seq,
                         .node = s->id,
-                        .deed = sim_arena_keep(&r->out->arena, &deed),
                         .topic = trace_rules[rule].topic,
                         .whose = s->id,
                         .index_max = UINT64_MAX};
+    if (!is_wanted || is_excused_by_error(s, rule, step))
+        return b;
+    out->n++;
+    sim_text deed = sim_text_formatted("%s ", s->name);
+    SIM_TEXT_FORMAT_REST(&deed, format);
+    sim_text_char(&deed, '.');
+    b->deed = sim_arena_keep(&r->out->arena, &deed);
     b->is_unsafe = r->has_passed && !r->lacks_proof && is_of_safety;
     b->has_excuse = excuses_cover(r, s, rule, step);
     b->row = row_of(r, b->deed);
