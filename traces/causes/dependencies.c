@@ -376,6 +376,17 @@ static void add_effects_of_lines(const trace *t, trace_dependencies *d)
             distance_lower(d, e->seq, DISTANCE_FAR);
 }
 
+/* A vote that is a fact of the violation is also the reply that grants it. */
+static void add_grants(const trace *t, const trace_event *fact, trace_dependencies *d)
+{
+    const trace_event *request =
+        fact && fact->kind == SIM_EVENT_VOTE ? trace_delivery_behind(t, fact) : NULL;
+    for (const trace_event *e = fact; request && e < t->events + t->events_n; e++)
+        if (sim_event_is_message(e->kind) && trace_envelope_of(e)->answer == TRACE_YES &&
+            trace_delivery_behind(t, trace_send_of(t, e)) == request)
+            distance_lower(d, e->seq, DISTANCE_FAR);
+}
+
 /* What is expected and has not happened may have needed any message that did not arrive. */
 static void add_undelivered(const trace *t, trace_dependencies *d)
 {
@@ -437,6 +448,8 @@ void trace_dependencies_find(const trace *t, trace_dependencies *out)
         add_undelivered(t, out);
     }
     idle_lines_find(t, out);
+    for (int i = 0; i < 2; i++)
+        add_grants(t, trace_event_numbered(t, out->facts[i]), out);
     add_effects_of_lines(t, out);
     proven_faults_clear_others(t, out);
     memset(out->distance + last + 1, TRACE_UNRELATED, (size_t)(t->events_n - last));
