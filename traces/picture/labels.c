@@ -206,6 +206,25 @@ static void add_script_line(layout *l, moment *m, const char *text, const trace_
     layout_add_label(l, m, 0, l->rows[m->row].script_lines++, &p, 1)->script = e;
 }
 
+/* The line that has caused a moment stands beside it, so the lines before it rise above its row.
+ * A cross stands at the upper edge of its row, and so its `drop` rises too. */
+static void raise_script(layout *l, moment *m)
+{
+    const trace_event *e = m->head.first;
+    const bool is_dropped = m->kind == MOMENT_LOSS && !m->in_flight &&
+                            e->as->message.drop == SIM_DROP_SCRIPT;
+    const label *own = m->labels;
+    while (own && (is_dropped ? own->script->line != e->line : own->script->seq != e->cause))
+        own = own->next;
+    if (!own || m->column == EVERYWHERE)
+        return;
+    layout_row *r = &l->rows[m->row];
+    r->script_above = own->line + is_dropped;
+    r->script_lines -= r->script_above;
+    for (label *line = m->labels; line; line = line->next)
+        line->line -= r->script_above;
+}
+
 static void place_script(layout *l, moment *m)
 {
     sim_arena *a = &l->s->arena;
@@ -279,6 +298,8 @@ static void place_row(layout *l, layout_row *r)
     for (moment *m = r->moments; m; m = m->next_in_row) {
         m->labels = NULL;
         place_script(l, m);
+        if (m == r->moments)
+            raise_script(l, m);
     }
     if (r->moments->column == EVERYWHERE) {
         const int32_t lines = length_max(band_place(l, r->moments), 1);
@@ -387,6 +408,11 @@ static void place_rows(layout *l)
         r->before_us = before_us;
         find_space(l, r);
         place_row(l, r);
+        /* One line fits into the usual space above a cross. */
+        const bool has_free_line = r->moments->kind == MOMENT_LOSS && !r->moments->silence_us;
+        const int32_t raised = length_max(r->script_above - has_free_line, 0) * LINE;
+        r->above += raised;
+        r->lead += raised;
         /* After a period, no single time goes without saying. */
         before_us = r->moments->until_us / 1000 > r->at_us / 1000 ? UINT64_MAX : r->at_us;
         r->through = through += r->through;

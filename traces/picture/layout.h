@@ -54,6 +54,7 @@ typedef struct layout_row {
     int32_t above, lead; /* the space above it, after another row and at the top of a page */
     int32_t reminder;    /* the upper part of `above`, where the signs of cuts are repeated */
     int32_t script_lines;
+    int32_t script_above; /* further lines, which stand in the space above it */
     uint64_t at_us, before_us;
     const server_cuts *cuts; /* in force after it */
     moment *moments, *moments_last;

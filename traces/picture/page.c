@@ -22,7 +22,8 @@ static int32_t bottom_of(const page *p, int32_t row)
 static int32_t silence_y(const page *p, int32_t row)
 {
     const bool arrows = p->l->compact && p->l->rows[row].coming;
-    return y_of(p, row) - (arrows ? 18 : layout_is_slide(p->l) ? 9 : 15) * PX;
+    return y_of(p, row) - p->l->rows[row].script_above * LINE -
+           (arrows ? 18 : layout_is_slide(p->l) ? 9 : 15) * PX;
 }
 
 /* ---- lifelines ------------------------------------------------------------------------- */
