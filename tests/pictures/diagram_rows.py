@@ -66,7 +66,7 @@ def markup_rows(lines, order, openers):
     for line in lines:
         row = None
         if found := re.match(rf"({openers})\b ?(.*)", line):
-            is_own = found[1] == "loop" and not found[2].startswith("once, then")
+            is_own = found[1] == "loop" and "once, then" not in found[2]
             row = Row("wide", found[2]) if found[1] == "loop" else None
             blocks.append(is_own)
         elif line in ("end", "end box"):

@@ -4,6 +4,7 @@ A row that begins with a type and two ends tells of single messages:
 
 - each is a delivery or a loss with that type and those ends, and has no second row;
 - the term, the entries, the match and the fate that the row names hold for each;
+- so do its other fields, the time at which it was sent, and its receiver's reaction;
 - so does what the script did to it, and the reason for which it is ignored;
 - one that has flown for long, or has outlasted a crash or a pause, says so;
 - as many follow as the row counts;
@@ -111,6 +112,7 @@ class Messages:
                     self.require("one row", own[0]["seq"] not in self.told, text)
                     self.told[own[0]["seq"]] = position
                     self.check_lateness(own[0], label, text)
+                    self.check_reaction(own[0], reaction, text)
                     first = min(e["seq"] for e in own + earlier * is_cause)
                     later = [x for x in ends if x["seq"] > first]
                     followers += sum(x["kind"] == own[0]["kind"] for x in later)
@@ -153,6 +155,10 @@ class Messages:
         omitted = {e["section"] for e in self.events if e.get("role") == "prepare"}
         for seq, at in self.told.items():
             send = self.sends[self.events[seq - 1]["id"]]
+            if send["type"] == "ReadIndexReply":  # an acknowledgment causes it
+                asked = self.ends["ReadIndex", send["to"], send["from"]]
+                is_drawn = any(self.told.get(e["seq"], at) < at for e in asked)
+                self.require("a reply has its request", is_drawn, rows[at])
             request = self.delivery_behind(send)
             if not request or request["section"] in omitted:
                 continue
@@ -173,7 +179,14 @@ class Messages:
         carried = [x.split()[0] for x in send.get("entries", [])] or [None]
         ignored = re.match(IGNORED, re.sub(MORE, "", reaction))
         handling = re.findall("was held|delayed|duplicate|forged", words)
+        fields = re.findall(r" (last|round) (\d[\d@]*)(?![\d@,–])", words)
+        fields += [("next", n) for n in re.findall(r" has (\d+) bytes", words)]
+        fields += [("offset", n) for n in re.findall(r" bytes (\d+)–", words)]
+        sent = re.search(r"\(sent at ([\d.]+)(m?s)", label)
         claims = {
+            "fields": all(str(send.get(name, 0)) == value for name, value in fields),
+            "time": not sent
+            or round(float(sent[1]) * (1000 if sent[2] == "s" else 1)) == send["at_us"] // 1000,
             "handling": set(handling) <= self.handled[e["id"]],
             "ignored": is_reason(ignored[1], e) if ignored else "ignored" not in e,
             "fate": bool(loss) == (e["kind"] == "drop"),
@@ -186,6 +199,22 @@ class Messages:
             or "yes" not in (send.get("ok"), send.get("granted")),
         }
         return [claim for claim, holds in claims.items() if not holds]
+
+    def check_reaction(self, e, reaction, text):
+        deeds = re.fullmatch(rf"{re.escape(e['to'])} ([^:]*)(:.*)?", reaction)
+        if not deeds or not re.match("votes|commits|follows|refuses(?! it)", deeds[1]):
+            return
+        done = set()
+        for x in self.events[e["seq"] :]:
+            if x.get("node") != e["to"] or self.delivery_behind(x) is not e:
+                continue
+            done |= {
+                "vote": {f"votes for {x.get('candidate')}", "campaigns"},
+                "commit": {f"commits {x.get('to')}"},
+                "role": {f"follows {e['from']}"} if x.get("to") == "follower" else set(),
+                "send": {"refuses"} if "no" in map(x.get, ("ok", "granted", "done")) else set(),
+            }.get(x["kind"], set())
+        self.require("the receiver's reaction", set(deeds[1].split(" and ")) <= done, text)
 
     def check_lateness(self, e, label, text):
         send = self.sends[e["id"]]

@@ -8,8 +8,8 @@ from summary_claims import SVG, names, pages_of, rows_of
 
 IS_LOGS = re.compile("all logs|log of")
 LEGEND = r"Legend:|((green )?bar|(dashed )?arrow|line to ×|●) = |routine messages are"
-# It belongs to the row above.  A further arrow of a story has only the type of its message.
-ASIDE = r"still cut  |(to|from) n\d|([A-Z][a-z]+){2,}$|messages$"
+# It belongs to a neighboring row.  A further arrow of a story names only its message.
+ASIDE = r"still cut  |(to|from) n\d|([A-Z][a-z]+){2,}$|messages$|RequestVoteReply granted$"
 # What a page's markup has, and what its legend then has to say.
 SIGNS = {
     r'class="(lead|pl) ': "green:",
@@ -90,6 +90,7 @@ def markup_rows(path):
         for heading, head, label in lines:
             words = re.sub(r"\\n|<br/>", " ", heading or label)
             words = re.sub(r"^[\d.]+m?s · ", "", words)
+            words = re.sub(r"^RequestVoteReply granted (?=(meanwhile, )?\S+ leads)", "", words)
             if "rnote" in head and re.match(
                 r"(removed node )?([(≤…]|[\d–]+@|empty|not a m)", words
             ):
@@ -118,11 +119,26 @@ def wordings(text, messages):
 
 
 def without_citations(text):
+    text = text.replace(" · ", " ")  # a label has a new line there
     text = re.sub(r" (until|because|since) (?:line|event)s? \d+", r" \1 a step", text)
     text = re.sub(r" since \d+ ms", " since a step", text)
     text = re.sub(r" \((?:line|event)s? \d[\d, and]*\)", "", text)
     text = re.sub(r"(,| at| in| of) (?:line|event)s? \d+([\d, and]*(?=\)))?", "", text)
     return re.sub("(a later|an earlier) step", "a step", text)
+
+
+def without_further_arrows(rows, printed, messages):
+    """Such an arrow repeats the beginning of its row, without the ends."""
+    kept, further = [], 0
+    for row in rows:
+        if further and isinstance(row, str) and row in kept[-1]:
+            further -= 1
+            continue
+        text = printed[len(kept)][1] if len(kept) < len(printed) else ""
+        found = messages.message_of(text)
+        further = len(messages.names(f"{found[2]} {found[3]}")) - 2 if found else 0
+        kept.append(row)
+    return kept
 
 
 def differences(svg, printed, messages=None):
@@ -132,6 +148,9 @@ def differences(svg, printed, messages=None):
     if [seq for seq, _, _ in drawn] != [seq for seq, _ in printed]:
         yield "the SVG has other events"
     formats = {suffix: markup_rows(svg.with_suffix(suffix)) for suffix in (".mmd", ".puml")}
+    if messages:
+        for suffix, rows in formats.items():
+            formats[suffix] = without_further_arrows(rows, printed, messages)
     formats[".svg"] = [sentence or list(svg_logs(row)) for _, sentence, row in drawn]
     for suffix, rows in formats.items():
         if len(rows) != len(printed):

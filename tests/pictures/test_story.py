@@ -195,7 +195,7 @@ def test_a_folder_and_a_summary_have_no_story(t):
         ),
         (
             'request ann "add 50" to n1 as w\ndrop n1 -> ann\nsettle\nretry w\nsettle\n',
-            "(a retry) to n2 n3: ok, returns 50 (not applied again)",
+            "(a retry) to n2 n3: pending ~ (4@1): ok, returns 50 (not applied again)",
         ),
         (
             "isolate n3\nadvance 700ms\nexpect n3 candidate\ncrash n3\n",

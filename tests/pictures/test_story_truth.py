@@ -18,7 +18,8 @@ from svg_checks import look_at
 SAMPLE_STEP = 1 if os.environ.get("WHOLE_RUNS") == "all" else 12
 FIRST, LAST = map(int, os.environ.get("STORY_SEEDS", "1..8").split(".."))
 MANY = for_a_release(range(1001, 1301))
-GENERATORS = [random_scenarios.with_writes] * 3 + [random_scenarios.under_load]
+GENERATORS = [random_scenarios.with_writes, random_scenarios.on_one_page] * 2
+GENERATORS += [random_scenarios.under_load]
 
 LATE = """cluster 3
 elect n1
@@ -55,11 +56,12 @@ def test_random_runs_are_told_truly(t, seeds):
     wrong, total = [], Counter()
     for seed in seeds:
         generate = GENERATORS[seed % len(GENERATORS)]
-        scenario = t.write("a.scenario", generate(seed).text())
+        text = generate(seed).text()
+        scenario = t.write("a.scenario", text)
         has_passed = t.wavetank("run", "-q", "--out", str(seed), scenario).code == 0
         faults, checked = judge_story(
             t.path(f"{seed}/json/a.trace.jsonl"),
-            has_own_commands=has_passed and generate is random_scenarios.with_writes,
+            has_own_commands=has_passed and "\nload " not in text,
         )
         wrong += [f"seed {seed}: {x}" for x in faults[:2]]
         total += checked
@@ -96,6 +98,11 @@ def test_each_rule_that_catches_a_message_has_its_reason_in_the_story(t):
         ("n1 crashed", "n3 crashed", "what it has outlasted"),
         (" · lost: cut", " was held · lost: cut", "a message fits the row"),
         ("lost: cut", "lost: cut (2 more follow)", "so many follow"),
+        ("+2@1 was held", "+2@1 round 7 was held", "a message fits the row"),
+        ("+2@1 was held", "+2@1 last 2@1 was held", "a message fits the row"),
+        ("(sent before", "(sent at 3ms, before", "a message fits the row"),
+        ("n3 appends 2@1", "n3 commits 2", "the receiver's reaction"),
+        ("n3 appends 2@1", "n3 refuses", "the receiver's reaction"),
     ],
 )
 def test_the_rules_notice_a_false_row(t, true, false, rule):

@@ -73,7 +73,7 @@ def read_rows(diagram, lines):
         is_plain = not set(lanes) & set("●*~═") and not re.fullmatch(r" *… \d+ ms …", words)
         last = diagram.rows[-1] if diagram.rows else None
         if last and last.lanes[0] == "~" and last.words.endswith(":") and indent and not is_plain:
-            loop = last.words.startswith("once, then")
+            loop = "once, then" in last.words
         if indent and is_plain:
             last.words += " " + words.strip()
             continue

@@ -225,6 +225,21 @@ def with_writes(seed: int, engine: str = "native") -> Scenario:
     return run
 
 
+def on_one_page(seed: int, engine: str = "native") -> Scenario:
+    """A few faults and operations between named requests.  Every third run has loads."""
+    dice, amounts = Dice(seed, engine, spares=1), count(100)
+    run = dice.set_up("snapshot_chunk 16", "snapshot_every 3", "lease_reads on")
+    run.add("; ".join(["elect n1", *dice.loads(2) * (seed % 3 == 0), "advance 120ms"]))
+    for _ in range(dice.randint(1, 3)):
+        begin, end = dice.step(ALL_STEPS + DELAYING_FAULTS)
+        for lines in begin, end:
+            node, n = dice.choice(["leader", "leader", *dice.sample(dice.nodes, 1)]), next(amounts)
+            asked = [f'propose {node} "add {n}" as w{n}'] * 3 + [f"heartbeat {node}"]
+            asked += [f'read {node} "get"', f'read {node} "get" lease']
+            run.add(f"{lines}; {dice.choice(asked)}; advance {dice.choice([4, 60, 350])}ms")
+    return run
+
+
 def under_load(seed: int, engine: str = "native") -> Scenario:
     """Loads meet one or two faults or operations, one after the other."""
     dice = Dice(seed, engine)

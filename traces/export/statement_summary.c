@@ -28,6 +28,8 @@ static column_span span_of(const excerpt *s, sim_set nodes)
 static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t end)
 {
     const int32_t gaps = length_max(abs(end - hub), 1);
+    const size_t usual = (size_t)length_min(LANE_COLUMNS * gaps + 8, (int32_t)b->limits.band_columns);
+    const size_t columns = usual + (b->s->options.story ? 8 : 0); /* a message's type is long */
     if (row->arrows.lost)
         b->out->has_losses = true;
     else if (b->s->options.story ? row->arrows.dashed : row->arrows.inward)
@@ -41,7 +43,7 @@ static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t e
                             .to = row->arrows.inward ? hub : end,
                             .reply = row->arrows.dashed,
                             .lost = row->arrows.lost},
-                (size_t)length_min(LANE_COLUMNS * gaps + 8, (int32_t)b->limits.band_columns));
+                columns);
 }
 
 /* "to n1 n2", for the peers from the hub's column to `end`. */
@@ -54,21 +56,52 @@ static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t e
     sim_text_put(&b->text, trace_servers_words(&b->s->arena, b->s->t, peers));
 }
 
-/* In a story, each peer has an arrow.  The first takes the collected sentence, and the others
- * name their message. */
+/* Whether the arrows of a row's messages show their ends, which its label then need not name.
+ */
+static bool shows_ends(const excerpt *s, const summary_row *row)
+{
+    const sim_set ends = row->arrows.peers | sim_one(row->arrows.hub);
+    for (sim_id id = 0; (id = sim_next(ends, id));)
+        if (s->column_of[id] < 0 || s->columns[s->column_of[id]].n > 1)
+            return false;
+    return true;
+}
+
+/* What comes of a message begins a new line, in the place of the dot. */
+static const char *label_of(excerpt *s, const summary_row *row)
+{
+    sim_text text = {0};
+    const char *separator = "";
+    for (uint32_t i = 0; i < row->words.n; i++) {
+        if (i && i == row->arrows.dot_piece) {
+            separator = "\n";
+        } else if (!i || i != row->arrows.ends_piece || !shows_ends(s, row)) {
+            sim_text_format(&text, "%s%s", separator, row->words.at[i].text);
+            separator = " ";
+        }
+    }
+    return sim_arena_keep(&s->arena, &text);
+}
+
+/* In a story, each peer has an arrow, which names its message.  The first takes the collected
+ * time and sentence instead, but a result belongs to the last. */
 static bool add_message_arrows(builder *b, const summary_row *row, int32_t hub)
 {
-    bool has_arrow = false;
-    for (int32_t i = 0; i < b->s->columns_n; i++) {
-        const sim_set peers = b->s->columns[i].nodes & row->arrows.peers;
-        if (i == hub || !peers)
+    const column_span peers = span_of(b->s, row->arrows.peers & ~b->s->columns[hub].nodes);
+    const int32_t named = row->arrows.ends_in_result ? peers.last : peers.first;
+    const char *sentence = label_of(b->s, row);
+    for (int32_t i = peers.first; i <= peers.last; i++) {
+        if (i == hub || !(b->s->columns[i].nodes & row->arrows.peers))
             continue;
-        if (has_arrow)
-            sim_text_put(&b->text, row->arrows.type);
+        if (i == peers.first)
+            b->text.len -= strlen(sentence); /* the time stays */
+        const bool is_vote = row->arrows.ends_in_result && row->arrows.inward;
+        if (i == named && is_vote)
+            sim_text_format(&b->text, "%s\n", row->arrows.label);
+        sim_text_put(&b->text, i == named ? sentence : row->arrows.label);
         add_arrow(b, row, hub, i);
-        has_arrow = true;
     }
-    return has_arrow;
+    return peers.first <= peers.last;
 }
 
 /* An arrow cannot have several heads.  One to the farthest peer takes the collected sentence,
@@ -163,29 +196,6 @@ static void put_time(builder *b, const moment *m)
         return;
     b->stated_ms = m->at_us / 1000;
     sim_text_format(&b->text, "%s · ", time);
-}
-
-/* Whether the arrows of a row's messages show their ends, which its label then need not name.
- */
-static bool shows_ends(const excerpt *s, const summary_row *row)
-{
-    const sim_set ends = row->arrows.peers | sim_one(row->arrows.hub);
-    for (sim_id id = 0; (id = sim_next(ends, id));)
-        if (s->column_of[id] < 0 || s->columns[s->column_of[id]].n > 1)
-            return false;
-    return true;
-}
-
-static const char *label_of(excerpt *s, const summary_row *row)
-{
-    summary_row label = *row;
-    const uint32_t at = row->arrows.ends_piece;
-    if (at && shows_ends(s, row)) {
-        label.words.n--;
-        memmove(label.words.at + at, label.words.at + at + 1,
-                (label.words.n - at) * sizeof *label.words.at);
-    }
-    return summary_sentence(s, &label);
 }
 
 static void put_summary_row(builder *b, const moment *m)

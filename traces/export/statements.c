@@ -217,14 +217,14 @@ static void enclose_in_loop(builder *b, size_t first, size_t end, bool pale)
  * to show. If the round before says the same, the loop goes around that one, so that it is
  * drawn once:
  *
- *     A B  loop(A B)    becomes    loop "once, then …" (A B)
+ *     A B  loop(A B)    becomes    loop "n1: once, then …" (A B)
  *
  * Returns whether it has gone back to earlier statements in this way. */
 static bool add_fold(builder *b, moment *fold)
 {
     statements *out = b->out;
     const size_t round = out->n;
-    if (fold->fold.rounds > 1)
+    if (fold->fold.has_typical_round)
         add_round(b, fold);
     if (out->n == round || out->n - round > ROUND_MAX) {
         out->n = round;
@@ -233,6 +233,8 @@ static bool add_fold(builder *b, moment *fold)
     }
     size_t first, end;
     bool pale = moment_is_pale(b->s, fold);
+    const char *lead = fold->fold.lead;
+    sim_text_put(&b->text, lead);
     const bool has_example = find_example(out, round, &first, &end);
     if (has_example) { /* the new round is taken back, with the silence before it */
         out->n = out->at[round - 1].kind == STATEMENT_SILENCE ? round - 1 : round;
@@ -243,7 +245,7 @@ static bool add_fold(builder *b, moment *fold)
         first = round;
         end = out->n;
     }
-    sim_text_put(&b->text, fold->text->text);
+    sim_text_put(&b->text, fold->text->text + strlen(lead));
     /* Two cycles can run at the same time, but their loops cannot stand side by side. */
     sim_text_put(&b->text, fold->at_us < b->folded_us ? " (meanwhile)" : "");
     enclose_in_loop(b, first, end, pale);

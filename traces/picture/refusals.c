@@ -64,11 +64,14 @@ bool refusal_is_of_snapshot(const excerpt *s, const moment *m)
     return true;
 }
 
-static bool is_from_leader(const excerpt *s, const message *reply)
+const char *refusal_given(const excerpt *s, const trace_event *reply)
 {
-    const trace_event *delivery = trace_model_request(s->model, reply->send);
+    const char *given = reply->as->message.why;
+    const trace_event *delivery = trace_model_request(s->model, reply);
     const message *request = delivery ? excerpt_message(s, delivery) : NULL;
-    return request && request->has_reached_leader;
+    const bool is_leader = given && trace_reason_objection(given) == TRACE_OBJECTION_LEADER &&
+                           request && request->has_reached_leader;
+    return is_leader ? "it is the leader" : given;
 }
 
 typedef struct reason {
@@ -86,12 +89,9 @@ static reason reason_of(excerpt *s, const message *reply)
     /* The logs show exactly why an append fails, and in the same words for every library. */
     if (objection && (envelope->rpc == TRACE_RPC_APPEND || envelope->rpc == TRACE_RPC_SNAPSHOT))
         return (reason){.words = objection};
-    if (given && trace_reason_objection(given) == TRACE_OBJECTION_LEADER &&
-        is_from_leader(s, reply))
-        return (reason){"it is the leader", .is_engines = true};
     /* Only the engine knows all its reasons to deny a vote. */
     if (given && *given)
-        return (reason){given, .is_engines = true};
+        return (reason){refusal_given(s, reply->send), .is_engines = true};
     if (objection)
         return (reason){.words = objection};
     const trace_value *hint = trace_own(envelope, "conflict", TRACE_TEXT);

@@ -254,8 +254,35 @@ static void show_grounds(const excerpt *s, moment *m)
     }
 }
 
+/* Shows the first chunk of a snapshot that a node gets in a stage, and the next after one that the
+ * script has dropped.  `shown_in` is the stage in which the node has got such a chunk, or 0. */
+static void show_chunk(const excerpt *s, moment *m, uint32_t *shown_in)
+{
+    if (m->kind == MOMENT_LOSS && moment_is_tampered(m))
+        *shown_in = 0;
+    if (m->kind == MOMENT_LOSS || *shown_in == m->load.stage)
+        return;
+    *shown_in = m->load.stage;
+    show_catch_up(s, m);
+}
+
+/* Shows the first message that a link loses to a cut or by chance, in the whole section.  `losing`
+ * has, by sender, the links that have had theirs. */
+static void show_first_loss(const excerpt *s, moment *m, sim_set *losing)
+{
+    const sim_drop reason = m->head.first->as->message.drop;
+    sim_set *links = &losing[message_from(m->received)];
+    if ((reason != SIM_DROP_CUT && reason != SIM_DROP_LOSSY) ||
+        message_look(m->received->send) == LOOK_VOTE || sim_has(*links, message_to(m->received)))
+        return;
+    *links |= sim_one(message_to(m->received));
+    routine_show_exchange(s, m, LOAD_KEPT);
+}
+
 static void show_notable_moments(const excerpt *s)
 {
+    uint32_t chunk_shown_in[SIM_NODES_MAX + 1] = {0};
+    sim_set losing[SIM_NODES_MAX + 1] = {0};
     /* By node: the stage in which its catch-up was last shown. */
     uint32_t caught_up_in[SIM_NODES_MAX + 1] = {0};
     for (size_t i = 0; i < s->moments.n; i++) {
@@ -266,6 +293,11 @@ static void show_notable_moments(const excerpt *s)
             caught_up_in[m->head.node] = m->load.stage;
             show_catch_up(s, m);
         }
+        const message *x = m->received;
+        if (x && message_look(x->send) == LOOK_SNAPSHOT && !message_answers(x))
+            show_chunk(s, m, &chunk_shown_in[message_to(x)]);
+        if (x && m->kind == MOMENT_LOSS)
+            show_first_loss(s, m, losing);
         show_if_notable(s, m);
     }
     for (size_t i = s->moments.n; i-- > 0;) /* backwards: a reply that it adds may commit too */

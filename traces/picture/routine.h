@@ -12,7 +12,8 @@
  * Drawn are faults, elections, changes of members, repairs of a log and the evidence of a
  * failure.  Of an outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
- * steady service.  Of many outages in one stage, some are only counted.  A *stage* lasts from
+ * steady service, and one that a fault slows down.  So are the first message that a link loses,
+ * and the first chunk of a snapshot.  Of many outages in one stage, some are only counted.  A *stage* lasts from
  * one change, such as a fault, a repair or a new leader, to the next.  A band counts requests
  * of one stage.  Bands also count the failed campaigns that repeat an earlier one.  While no
  * load runs, only these are routine, and only in a section where they keep getting votes.

@@ -55,6 +55,9 @@ static bool is_worth_showing(const moment *m, const message *answer)
         return true;
     if (answer->to && answer->to->load.is_idle)
         return false;
+    const trace_envelope *is = trace_envelope_of(answer->send);
+    if (is->rpc == TRACE_RPC_SNAPSHOT)
+        return is->answer == TRACE_YES; /* the transfer is done */
     return message_look(answer->send) == LOOK_VOTE || message_is_refusal(answer->send);
 }
 

@@ -393,6 +393,24 @@ static void show_example(const excerpt *s)
         show_turn(s, best, best->turns, PATH_ONLY);
 }
 
+/* A fault can slow a load down without an outage, as when a far follower completes the quorum.
+ * This shows the first request of each stage that takes much longer than the one before it. */
+static void show_slowdowns(const excerpt *s, const sim_service_client *c)
+{
+    enum { ROUND_TRIP_US = 20000 };
+    uint32_t shown_in = 0;
+    for (size_t i = 1; i < c->turns_n; i++) {
+        const sim_turn *turn = &c->turns[i];
+        const moment *m = routine_turn_moment(s, turn);
+        if (!m || m->load.stage == shown_in || turn->fate != SIM_TURN_SERVED ||
+            turn[-1].fate != SIM_TURN_SERVED ||
+            turn->ended - turn->due < (2 * (turn[-1].ended - turn[-1].due)) + ROUND_TRIP_US)
+            continue;
+        shown_in = m->load.stage;
+        show_turn(s, c, turn, PATH_ONLY);
+    }
+}
+
 /* The one request that the options ask for. */
 static void show_chosen_request(const excerpt *s, const sim_service_client *c)
 {
@@ -413,9 +431,11 @@ void routine_show_loads(const excerpt *s)
         const sim_service_client *c = &s->outages.service->clients[i];
         if (s->options.load && strcmp(s->options.load, c->name) != 0)
             continue;
-        if (s->options.request)
+        if (s->options.request) {
             show_chosen_request(s, c);
-        else
+        } else {
             show_outages(s, c);
+            show_slowdowns(s, c);
+        }
     }
 }

@@ -8,10 +8,13 @@
 #include "traces/model/phrases.h"
 #include "traces/model/replies.h"
 #include "traces/picture/diagram.h"
+#include "traces/picture/refusals.h"
 #include "traces/picture/summary_teller.h"
 #include "traces/text/fates.h"
 
 enum { REACTION_EVENTS = 128 }; /* after a delivery, among which its reaction is sought */
+/* A label begins with a name, such as "heartbeat" or "refused", and the fields. */
+enum { NAME, FIELDS, FIRST_REMARK };
 
 /* ---- the message ---- */
 
@@ -108,8 +111,6 @@ static void say_message(const teller *w)
     say(w, is_lost ? LOOK_TROUBLE : message_look(end), m->type);
     w->row->arrows.ends_piece = w->row->words.n;
     say(w, LOOK_PLAIN, m->reply ? JOIN(w, peers, " → ", hub) : JOIN(w, hub, " → ", peers));
-    /* The label begins with a name, such as "heartbeat" or "refused", and the fields. */
-    enum { NAME, FIELDS, FIRST_REMARK };
     const pieces label = label_of(w);
     for (uint32_t i = 0; i < label.n; i++) {
         const bool is_reason = i >= FIRST_REMARK && label.at[i].look == LOOK_DIM;
@@ -128,12 +129,22 @@ static void say_message(const teller *w)
     say_lateness(w);
 }
 
+/* "RequestVoteReply denied T2" */
+static const char *short_label(const teller *w)
+{
+    const char *type = trace_envelope_of(w->x->message->ends[0])->type;
+    const pieces label = label_of(w);
+    const bool names_type = sim_starts_with(type, label.at[NAME].text);
+    const char *name = names_type ? type : JOIN(w, type, " ", label.at[NAME].text);
+    return JOIN(w, name, *label.at[FIELDS].text ? " " : NULL, label.at[FIELDS].text);
+}
+
 void story_draw_message(const teller *w)
 {
     const trace_episode_message *told = w->x->message;
     const trace_event *end = told->ends[0];
     summary_row *row = w->row;
-    row->arrows.type = trace_envelope_of(end)->type;
+    row->arrows.label = short_label(w);
     row->arrows.lost = end->kind == SIM_EVENT_DROP;
     row->arrows.inward = row->arrows.dashed = trace_envelope_of(end)->reply;
     row->look = row->arrows.lost ? LOOK_TROUBLE : message_look(end);
@@ -151,6 +162,12 @@ static void say_more(const teller *w)
 
 /* ---- its receiver ---- */
 
+static void say_dot(const teller *w)
+{
+    w->row->arrows.dot_piece = w->row->words.n;
+    say(w, LOOK_PLAIN, "·");
+}
+
 /* What the event says about the receiver of a message, or NULL. */
 static const char *deed_of(const teller *w, const trace_event *delivery, const trace_event *e)
 {
@@ -158,6 +175,10 @@ static const char *deed_of(const teller *w, const trace_event *delivery, const t
         return JOIN(w, "votes for ", w->s->t->names[e->as->vote.candidate]);
     if (e->kind == SIM_EVENT_VOTE)
         return "campaigns";
+    const bool is_from_leader = sim_is_request(trace_envelope_of(delivery)->kind, SIM_RPC_APPEND);
+    if (e->kind == SIM_EVENT_ROLE && e->as->role.from != SIM_LEADER && is_from_leader &&
+        e->as->role.to == SIM_FOLLOWER)
+        return JOIN(w, "follows ", w->s->t->names[trace_sender(delivery)]);
     if (e->kind == SIM_EVENT_COMMIT)
         return JOIN(w, "commits ", number(w, e->delta->commit));
     const trace_envelope *sent = e->kind == SIM_EVENT_SEND ? trace_envelope_of(e) : NULL;
@@ -167,7 +188,7 @@ static const char *deed_of(const teller *w, const trace_event *delivery, const t
     if (sent->rpc == TRACE_RPC_SNAPSHOT && !objection) /* it waits for the next chunk */
         return NULL;
     const char *why =
-        sent->rpc == TRACE_RPC_APPEND && objection ? objection : e->as->message.why;
+        sent->rpc == TRACE_RPC_APPEND && objection ? objection : refusal_given(w->s, e);
     why = why ? why : objection;
     return JOIN(w, "refuses", why && *why ? ": " : NULL, why);
 }
@@ -188,7 +209,9 @@ static bool say_reaction(const teller *w, const trace_event *delivery)
         if (!deed)
             continue;
         const look as = e->kind == SIM_EVENT_SEND ? LOOK_TROUBLE : LOOK_PLAIN;
-        say(w, as, has_said ? JOIN(w, "and ", deed) : JOIN(w, "· ", e->node, " ", deed));
+        if (!has_said)
+            say_dot(w);
+        say(w, as, JOIN(w, has_said ? "and" : e->node, " ", deed));
         has_said = true;
     }
     return has_said;
@@ -204,24 +227,28 @@ void story_tell_message(const teller *w)
     say_message(w);
     if (!is_fate_shared) /* the receiver may react otherwise to those that follow */
         say_more(w);
+    if (is_fate_shared || end->as->message.ignored)
+        say_dot(w);
     if (end->kind == SIM_EVENT_DROP) {
-        say(w, LOOK_TROUBLE, JOIN(w, "· lost: ", trace_loss_words(end->as->message.drop)));
+        say(w, LOOK_TROUBLE, JOIN(w, "lost: ", trace_loss_words(end->as->message.drop)));
     } else if (trace_is_caught(end)) {
         const bool refuses = end->as->message.scripted == SIM_SCRIPTED_REFUSE;
         say(w, LOOK_TROUBLE,
-            JOIN(w, "· ", end->node, refuses ? " refuses it: \"" : " ignores it: \"",
+            JOIN(w, end->node, refuses ? " refuses it: \"" : " ignores it: \"",
                  trace_scripted_reason(end), "\""));
     } else if (end->as->message.ignored) {
         moment arrival = arrival_of(w);
         arrival.ignored = end->as->message.ignored;
         say(w, LOOK_PLAIN,
-            JOIN(w, "· ", end->node, told->ends_n > 1 ? " ignores them: " : " ignores it: ",
+            JOIN(w, end->node, told->ends_n > 1 ? " ignores them: " : " ignores it: ",
                  message_why_ignored(w->s, &arrival)));
     } else if (told->ends_n == 1) {
         const bool has_reacted = say_reaction(w, end);
-        const bool is_futile = !has_reacted && !told->has_effect && !told->is_only_answered;
-        if (is_futile && !m->reply && is_about_log && !w->s->t->foreign)
-            say(w, LOOK_PLAIN, JOIN(w, "· ", end->node, " keeps its term and its log"));
+        const bool is_futile = !has_reacted && !told->has_effect && !told->is_plain;
+        if (is_futile && !m->reply && is_about_log && !w->s->t->foreign) {
+            say_dot(w);
+            say(w, LOOK_PLAIN, JOIN(w, end->node, " keeps its term and its log"));
+        }
     }
     if (is_fate_shared)
         say_more(w);
@@ -249,5 +276,5 @@ void story_name_cause(const teller *w)
     say_message(w);
     say_more(w);
     say_quorum(w);
-    say(w, LOOK_PLAIN, "·");
+    say_dot(w);
 }

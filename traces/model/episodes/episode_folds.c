@@ -38,6 +38,12 @@ static bool is_traffic(const trace_episode *x)
     return is_request(x) && (x->asked.kind == TRACE_REQUEST_WRITE || x->asked.loads);
 }
 
+/* It has taken the place of a story's message, so nothing may pass it. */
+static bool is_turning_outcome(const trace_episode *x)
+{
+    return x->kind == TRACE_EPISODE_OUTCOME && x->matters;
+}
+
 static bool is_automatic_snapshot(const trace_episode *x)
 {
     return x->kind == TRACE_EPISODE_SNAPSHOTS && !x->log.is_ordered;
@@ -246,7 +252,7 @@ static bool may_pass(const trace_episode *moving, const trace_episode *above, bo
     if (is_automatic_snapshot(above))
         return is_apart || is_traffic(moving);
     /* In a busy stretch, traffic may be passed if each log keeps the order of its entries. */
-    if (is_busy && is_traffic(above))
+    if (is_busy && is_traffic(above) && !is_turning_outcome(above))
         return is_apart || !appends(above) || is_traffic_without_entry;
     return false;
 }
@@ -295,7 +301,7 @@ static stretch stretch_from(const trace_episodes *all, size_t first)
         const trace_episode *x = &all->at[found.end];
         if (goes_on_beside_writes(x))
             continue;
-        if (!is_traffic(x))
+        if (!is_traffic(x) || is_turning_outcome(x))
             break;
         if (previous && !fare_alike(previous, x, /*is_busy=*/false))
             found.changes++;

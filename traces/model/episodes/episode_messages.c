@@ -13,12 +13,22 @@
  * A run with a load has too many of the following, so they count only in other runs:
  *
  *     refusal    it is a reply that says no, and is not ignored
- *     lossy      a lossy link takes it while such a delayed request waits
  *     disk       it acknowledges entries while some disk is slow or held
- *     rare       it is no vote, append or snapshot, and no reply to one, such as TimeoutNow
+ *     rare       it is no vote, append or snapshot, and no reply to one, such as ReadIndex
  *     repeated   it is a snapshot that its receiver has already
+ *
+ * These count under a load too, if the story has *room*, which means that it fits a page:
+ *
+ *     lossy      a lossy link takes it while such a delayed request waits
  *     campaign   it belongs to a failed campaign, or is a winner's request or pre-vote
- *     cut        it is the first that a cut takes on its link; under a load, only an append
+ *     cut        it is the first that a cut takes on its link; without room, only an append
+ *
+ * These need room in any run:
+ *
+ *     decisive   it decides a request, or ends a campaign; see episode_decisions.c
+ *     snapshot   it is a chunk, or the reply to one
+ *     first      it is the first that a lossy link takes
+ *     missed     it is the refusal of a follower that lacks committed entries
  *
  * A step-down, a repair, an installation or the late outcome of a request names the message
  * that causes it, in its own episode.
@@ -39,10 +49,7 @@
 
 #include <stdlib.h>
 
-enum {
-    CAUSES_MAX = 32, /* between a lost message and its request */
-    LATE_US = 20000, /* a round trip; a shorter flight misleads no reader */
-};
+enum { CAUSES_MAX = 32 }; /* between a lost message and its request */
 
 typedef struct told_kind { /* of message, on one link */
     uint64_t key;
@@ -51,16 +58,10 @@ typedef struct told_kind { /* of message, on one link */
     trace_episode_message *message;
 } told_kind;
 
-typedef enum campaign_part : uint8_t { /* what a message is to a campaign */
-                                       PART_ROUTINE,
-                                       PART_OF_FAILURE,
-                                       PART_OF_VICTORY,
-} campaign_part;
-
 typedef struct message_survey {
     sim_set
-        cut_before[SIM_NODES_MAX + 1]; /* by sender: the links on which a cut has taken one */
-    campaign_part *parts;              /* by the position of a send */
+        lost_before[SIM_NODES_MAX + 1]; /* by sender: the links that have lost one */
+    message_part *parts;              /* by the position of a send */
     size_t *campaigns;                 /* the same: the place of its failed campaign, or 0 */
     bool *was_held;                    /* by the position of a send */
     bool *brings_news;             /* by the seq of a delivery: an episode shows its entries */
@@ -147,7 +148,7 @@ static bool has_waited_for_disk(const episode_survey *s, const trace_event *e)
     const trace_event *request =
         m->reply && (released || is_slow) ? trace_delivery_behind(s->t, send) : NULL;
     return request && ((released > request && released < send) ||
-                       (is_slow && send->at_us - request->at_us > LATE_US));
+                       (is_slow && send->at_us - request->at_us > EPISODE_LATE_US));
 }
 
 /* Which nodes acknowledge an entry, and in which order, is what such a fault changes. */
@@ -228,8 +229,8 @@ static const trace_event *delayed_answer(const episode_survey *s, const trace_ev
 
 static bool is_lost_during_delay(const episode_survey *s, const trace_event *drop)
 {
-    return drop->as->message.drop == SIM_DROP_LOSSY && !s->has_load && !s->story->is_brief &&
-           s->messages->delay_end && drop < s->messages->delay_end;
+    return drop->as->message.drop == SIM_DROP_LOSSY && !episode_is_flooded(s) &&
+           !s->story->is_brief && s->messages->delay_end && drop < s->messages->delay_end;
 }
 
 static bool leaves_request_waiting(const episode_survey *s, const trace_event *drop)
@@ -245,49 +246,24 @@ static bool leaves_request_waiting(const episode_survey *s, const trace_event *d
            fault_after(s, drop) < r->outcome || delayed_answer(s, drop);
 }
 
-static void mark_part(const episode_survey *s, const trace_event *send, campaign_part part)
+/* A load's calls overtake each other, and then the follower lacks no committed entry. */
+static bool refuses_for_missed_entries(const episode_survey *s, const trace_event *reply)
 {
-    if (send)
-        s->messages->parts[trace_envelope_of(send)->send] = part;
+    const trace_envelope *m = trace_envelope_of(reply);
+    const trace_event *request = is_refusal(m) ? trace_model_request(s->model, reply) : NULL;
+    return request &&
+           episode_node(s, m->head.from)->last.index < trace_event_fields(request).commit;
 }
 
-/* The row of an election draws the winner's votes, so only the requests for them are marked.  A
- * brief story has room only for the answers that a loser gets. */
-static void mark_campaign(const episode_survey *s, const trace_campaign *c)
+static bool loss_matters(const episode_survey *s, const trace_event *drop)
 {
-    for (const trace_call *call = c->calls; call; call = call->of_campaign) {
-        const trace_envelope *asked = trace_envelope_of(call->request.send);
-        const bool elects = c->won && asked->rpc == TRACE_RPC_VOTE &&
-                            trace_message_arrived(call->request) &&
-                            call->request.end < c->ended;
-        if (elects && !s->story->is_brief)
-            mark_part(s, call->request.send, PART_OF_VICTORY);
-        /* A denial would be drawn, so without this a campaign would seem to follow from that.
-         */
-        const bool lets_it_stand = c->won && asked->rpc == TRACE_RPC_PRE_VOTE &&
-                                   trace_message_arrived(call->reply) &&
-                                   call->reply.end < c->stood &&
-                                   trace_envelope_of(call->reply.send)->answer == TRACE_YES;
-        if (lets_it_stand && !s->story->is_brief)
-            mark_part(s, call->reply.send, PART_OF_VICTORY);
-        if (c->won)
-            continue;
-        mark_part(s, call->reply.send, PART_OF_FAILURE);
-        if (!s->story->is_brief)
-            mark_part(s, call->request.send, PART_OF_FAILURE);
-    }
-}
-
-/* A first election without a rival only begins the run. */
-static void mark_campaigns(const episode_survey *s)
-{
-    const trace_campaign *next = NULL;
-    for (const trace_campaign *c = trace_latest_campaign(s->elections); c; c = c->previous) {
-        const bool is_routine = c->won && !c->previous && (!next || next->began > c->ended);
-        if (!is_routine)
-            mark_campaign(s, c);
-        next = c;
-    }
+    const trace_envelope *m = trace_envelope_of(drop);
+    if (drop->as->message.drop == SIM_DROP_CORRUPT)
+        return true;
+    if (sim_is_request(m->kind, SIM_RPC_SNAPSHOT))
+        return !episode_is_flooded(s);
+    return leaves_request_waiting(s, drop) || is_lost_during_delay(s, drop) ||
+           (!s->has_load && !s->story->is_brief && is_refusal(m));
 }
 
 static bool matters(const episode_survey *s, const trace_event *e)
@@ -299,27 +275,25 @@ static bool matters(const episode_survey *s, const trace_event *e)
         return false;
     if (s->messages->parts[m->send] != PART_ROUTINE)
         return true;
+    if (m->rpc == TRACE_RPC_SNAPSHOT && s->has_room && !is_ignored)
+        return true;
     if (!s->has_load && m->rpc == TRACE_RPC_OTHER && !(m->reply && s->story->is_brief))
         return true;
     if (sim_is_request(m->kind, SIM_RPC_TIMEOUT_NOW))
         return true;
     if (trace_send_of(s->t, e)->as->message.scripted == SIM_SCRIPTED_INJECT)
         return true;
-    if (e->kind == SIM_EVENT_DROP && sim_is_request(m->kind, SIM_RPC_SNAPSHOT))
-        return !s->has_load || e->as->message.drop == SIM_DROP_CORRUPT;
     if (e->kind == SIM_EVENT_DROP)
-        return e->as->message.drop == SIM_DROP_CORRUPT || leaves_request_waiting(s, e) ||
-               is_lost_during_delay(s, e) ||
-               (!s->has_load && !s->story->is_brief && is_refusal(m));
+        return loss_matters(s, e);
     if (is_tampered_with(s, e) || (!s->story->is_brief && is_outdated(s, e)))
         return true;
     if (s->story->is_brief && e->as->message.ignored)
         return false;
     /* A load always has messages on their way, and some that are refused. */
     if (s->has_load)
-        return false;
+        return s->has_room && refuses_for_missed_entries(s, e);
     const bool is_timely_heartbeat =
-        trace_is_empty_append(m) && e->at_us - trace_send_of(s->t, e)->at_us <= LATE_US;
+        trace_is_empty_append(m) && e->at_us - trace_send_of(s->t, e)->at_us <= EPISODE_LATE_US;
     return (outlasted_lifecycle(s, e) && !is_timely_heartbeat) || is_refusal(m) ||
            has_waited_for_disk(s, e) ||
            (!s->story->is_brief &&
@@ -355,7 +329,7 @@ static trace_episode_message facts_of(const episode_survey *s, const trace_event
                          ? lifecycle
                          : later_than(send, s->messages->nodes[m->head.from].outdated, NULL),
         .has_waited_for_disk = has_waited_for_disk(s, e),
-        .is_late = e->at_us - send->at_us > LATE_US,
+        .is_late = e->at_us - send->at_us > EPISODE_LATE_US,
         .is_on_slow_link = trace_model_fault(s->model, TRACE_FAULT_OWN_LATENCY, m->head.from,
                                              m->head.to) != NULL,
         .is_reason_told = is_just_above && told->ends_n == 1 && request->seq == send->cause,
@@ -451,7 +425,7 @@ static bool has_told_answers(const episode_survey *s, const trace_event *first,
 {
     if (e->as->message.ignored)
         return false;
-    const campaign_part part = s->messages->parts[trace_envelope_of(e)->send];
+    const message_part part = s->messages->parts[trace_envelope_of(e)->send];
     if (part != s->messages->parts[trace_envelope_of(first)->send])
         return false;
     return part != PART_ROUTINE || (is_outdated(s, first) && is_outdated(s, e)) ||
@@ -500,6 +474,19 @@ static size_t chapter_of(const episode_survey *s)
     return survey->chapter;
 }
 
+/* A leader goes back through a follower's log, and each refused step says something new.  For the
+ * refusal of such a step, this is 1 + the index at which it asks; else 0. */
+static uint64_t refused_step(const episode_survey *s, const trace_event *e)
+{
+    if (!s->has_room || !is_refusal(trace_envelope_of(e)))
+        return 0;
+    const trace_event *request = trace_model_request(s->model, e);
+    const trace_event *earlier =
+        request ? trace_delivery_behind(s->t, trace_send_of(s->t, request)) : NULL;
+    const bool goes_back = earlier && is_refusal(trace_envelope_of(earlier));
+    return goes_back ? 1 + trace_event_fields(request).prev.index : 0;
+}
+
 /* The result is valid until the next call. */
 static told_kind *kind_of(const episode_survey *s, const trace_event *e)
 {
@@ -512,6 +499,7 @@ static told_kind *kind_of(const episode_survey *s, const trace_event *e)
                               sim_hash_string(of_sender),
                               e->as->message.rule,
                               s->messages->parts[m->send] == PART_OF_VICTORY,
+                              refused_step(s, e),
                               e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
     const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
     return sim_map_place(s->messages->pool, &s->messages->kinds, key);
@@ -569,12 +557,15 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
     const sim_message *head = &trace_envelope_of(e)->head;
     const size_t chapter = chapter_of(s);
     told_kind *kind = kind_of(s, e);
-    if (!stands_alone && !is_wanted(s, e) && kind->message && kind->chapter == chapter) {
+    const message_part part = s->messages->parts[trace_envelope_of(e)->send];
+    const bool needs_row = stands_alone || is_wanted(s, e) || part == PART_OF_ANSWER;
+    if (!needs_row && kind->message && kind->chapter == chapter) {
         kind->message->more++;
         count_reply(s, kind->message, e);
         return;
     }
     kind->message = tell(s, e, stands_alone);
+    kind->message->is_plain = part == PART_OF_SCRIPT;
     kind->chapter = chapter;
     kind->link_fault = *episode_link(s, head->from, head->to);
 }
@@ -594,9 +585,10 @@ static void read_routine_loss(episode_survey *s, const trace_event *drop)
         return;
     }
     const bool may_delay_load = trace_envelope_of(drop)->rpc == TRACE_RPC_APPEND;
-    if ((s->has_load && !may_delay_load) || s->story->is_brief ||
-        drop->as->message.drop != SIM_DROP_CUT ||
-        sim_has(s->messages->cut_before[head->from], head->to))
+    const sim_drop reason = drop->as->message.drop;
+    const bool shows_fault = reason == SIM_DROP_CUT || (reason == SIM_DROP_LOSSY && s->has_room);
+    if ((episode_is_flooded(s) && !may_delay_load) || s->story->is_brief || !shows_fault ||
+        sim_has(s->messages->lost_before[head->from], head->to))
         return;
     kind->message = tell(s, drop, /*stands_alone=*/false);
     kind->chapter = SIZE_MAX;
@@ -607,7 +599,7 @@ static void read_routine_loss(episode_survey *s, const trace_event *drop)
 static void read_answered_request(episode_survey *s, const trace_event *e)
 {
     if (is_wanted(s, e))
-        tell(s, e, /*stands_alone=*/false)->is_only_answered = true;
+        tell(s, e, /*stands_alone=*/false)->is_plain = true;
     else if (s->messages->told[teller_of(s, e)])
         s->messages->told[teller_of(s, e)]->more++;
 }
@@ -674,8 +666,8 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
         read_routine_loss(s, e);
     else if (teller_of(s, e))
         read_answered_request(s, e);
-    if (is_cut)
-        s->messages->cut_before[head->from] |= sim_one(head->to);
+    if (is_cut || (is_lossy && s->has_room))
+        s->messages->lost_before[head->from] |= sim_one(head->to);
 }
 
 bool episode_has_told(const episode_survey *s, const trace_event *delivery)
@@ -762,10 +754,9 @@ void episode_begin_messages(episode_survey *s)
     s->messages->next_fault = s->t->events;
     s->messages->pool = sim_pool_new(NULL);
     s->messages->kinds = (sim_map){.item_bytes = sizeof(told_kind)};
-    s->messages->parts = sim_alloc(n * sizeof(campaign_part));
+    s->messages->parts = sim_alloc(n * sizeof(message_part));
     s->messages->campaigns = sim_alloc(n * sizeof(size_t));
-    if (!s->has_load)
-        mark_campaigns(s);
+    episode_mark_decisions(s, s->messages->parts);
 }
 
 void episode_end_messages(episode_survey *s)

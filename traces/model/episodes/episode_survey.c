@@ -21,6 +21,8 @@ trace_episode *episode_add_turning_point(episode_survey *s, trace_episode_kind k
                                          const trace_event *e)
 {
     s->open_from = s->out->n;
+    if (kind != TRACE_EPISODE_MESSAGE)
+        s->open_to_loads = s->out->n;
     return episode_add(s, kind, e);
 }
 

@@ -84,7 +84,7 @@ static followed_entry *entry_of(const write_survey *w, const trace_event *append
 
 /* ---- outcomes ---- */
 
-static bool asks_for_lease(const trace_event *request)
+bool episode_asks_for_lease(const trace_event *request)
 {
     const char *command = request->as->request.command;
     size_t bytes;
@@ -107,9 +107,21 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
     }
     added->asked.kind = request_kind;
     added->asked.has_lease =
-        request_kind == TRACE_REQUEST_READ && is.request && asks_for_lease(is.request);
+        request_kind == TRACE_REQUEST_READ && is.request && episode_asks_for_lease(is.request);
     added->asked.first = added->asked.last = is;
     return added;
+}
+
+/* Single messages would split the rows of a load for no gain.  So its prompt outcome may pass
+ * them, unless one of them causes it. */
+static bool passes_messages(const episode_survey *s, size_t place, const trace_event *e)
+{
+    const trace_event *request =
+        place > s->open_to_loads ? episode_at(s, place)->asked.last.request : NULL;
+    const trace_event *reply = trace_delivery_behind(s->t, e);
+    return request && trace_load_of(s->t, request) && reply &&
+           trace_envelope_of(reply)->answer == TRACE_YES && !episode_has_told(s, reply) &&
+           e->at_us - request->at_us <= EPISODE_LATE_US;
 }
 
 /* Whether the episode of a request can still take in what an event does to it.  That moves the
@@ -117,8 +129,8 @@ static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
 static bool takes_outcome(const episode_survey *s, size_t place, const trace_event *e)
 {
     const write_survey *w = s->writes;
-    const trace_episode *episode = episode_if_open(s, place);
-    if (!episode || episode->is_removed)
+    const trace_episode *episode = episode_at(s, place);
+    if (!(episode_if_open(s, place) || passes_messages(s, place, e)) || episode->is_removed)
         return false;
     if (place < s->involved[episode->node] || place < s->involved[e->node_id])
         return false; /* something else has happened to either node since */
@@ -141,11 +153,12 @@ static void name_awaited_reply(episode_survey *s)
 {
     const trace_episode *outcome = episode_at(s, s->out->n);
     const trace_event *request = outcome->asked.last.request;
-    if (!s->messages || (request && trace_load_of(s->t, request)))
+    const trace_event *reply = trace_delivery_behind(s->t, outcome->first);
+    const bool is_of_load = request && trace_load_of(s->t, request);
+    if (!s->messages || (is_of_load && !episode_has_told(s, reply)))
         return;
     if (episode_if_open(s, outcome->follows) || episode_if_open(s, s->writes->awaited_reply))
         return;
-    const trace_event *reply = trace_delivery_behind(s->t, outcome->first);
     if (!reply || trace_envelope_of(reply)->answer != TRACE_YES)
         return;
     /* Its arrow stands in this row, so it must have arrived now, and after the row above. */

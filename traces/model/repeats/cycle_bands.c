@@ -46,6 +46,7 @@ typedef struct round_state {
     uint32_t answers;
     sim_set owing; /* they have the request, and have sent no answer */
     sim_set heard, refusers, held_to, held_from, flying_to, flying_from; /* as in trace_cycle */
+    sim_set lost_to, lost_from;                                          /* likewise */
 } round_state;
 
 typedef struct reading {
@@ -132,6 +133,12 @@ static void read_in_round(const finder *f, round_state *round, sim_id node,
         round->owing |= sim_one(e->node_id);
     else if (e->node_id != node)
         round->owing &= ~sim_one(e->node_id);
+    if (e->kind == SIM_EVENT_SEND && fate && fate->kind == SIM_EVENT_DROP) {
+        if (m->head.from == node)
+            round->lost_to |= sim_one(m->head.to);
+        else
+            round->lost_from |= sim_one(m->head.from);
+    }
     if (e->kind == SIM_EVENT_SEND && (!fate || fate->seq >= until)) {
         if (m->head.from == node)
             round->flying_to |= sim_one(m->head.to);
@@ -152,6 +159,11 @@ static void read_in_round(const finder *f, round_state *round, sim_id node,
 
 static void count_round(trace_cycle *c, const exchange *x, const round_state *round)
 {
+    if (x->first == c->rounds.first) {
+        c->lost_to = round->lost_to;
+        c->lost_from = round->lost_from;
+    }
+    c->losses_differ |= round->lost_to != c->lost_to || round->lost_from != c->lost_from;
     c->refusers &= round->refusers & ~x->stalled;
     c->all_answered &= round->answers >= x->requests;
     c->heard |= round->heard;
