@@ -106,6 +106,22 @@ def has_in_order(told, wanted):
             id="a slow acknowledgment under a load",
         ),
         pytest.param(
+            f"{LED}crash n3\ndisk n1 slow 80ms\n{LOAD}",
+            'AppendEntriesReply n2 → n1 ok match 3\n2 writes "add 1" (2@1…3@1): ok',
+            id="a commit that waits for the leader's disk",
+        ),
+        pytest.param(
+            f'{LED}isolate n3\npropose n1 "add 50"\nconverge\nsnapshot n1\nheal\nheartbeat n1\n'
+            "settle until InstallSnapshot\nduplicate n1 -> n3\nsettle\n",
+            "n3 installs ~ bytes 0–45 of 45 duplicate",
+            id="a copy of a snapshot",
+        ),
+        pytest.param(
+            f"{LED}{LOAD}cut n1 <-> n2 n3\nadvance 60ms\nheal\n",
+            "\nn1 is cut off\n ~ AppendEntries n1 → n2 n3",
+            id="one line cuts several links",
+        ),
+        pytest.param(
             LOST_CHUNK,
             "refuses: log ends at 1@1 ~ bytes 0–8 ~ has 8 bytes\ndropped: InstallSnapshot ~ "
             "bytes 8–16 of 45 (3 more follow) ~ n3 installs ~ has 45 bytes, done",
@@ -159,6 +175,7 @@ def test_no_later_write_of_a_load_succeeds_above_a_slow_acknowledgment(t):
         (LOST_CHUNK, "refused ~ bytes 0–8 ~ lost: dropped ~ bytes 8–16 ~ has 45 bytes, done"),
         (FAR_QUORUM.replace("35ms..40ms", "15ms..16ms"), "n3 -->> n1 : ok match 6"),
         (f"{LED}{LOAD}cut n1 -> n3\nadvance 100ms\n", "n1 -x n3"),
+        (f"{LED}{LOAD}pause n3\nadvance 100ms\nresume n3\nadvance 9ms\n", "n3 : AppendEntries T1 +6@1"),
     ],
 )
 def test_the_bands_of_a_load_leave_out_what_decides(t, text, wanted):

@@ -233,7 +233,7 @@ def test_the_label_of_a_loop_in_mermaid_is_broken_between_its_clauses(t):
     draw(t, "cluster 3; preset elected n1; isolate n3; advance 2s")
     labels = re.findall(r"^ *loop (.*)", t.read("out/mermaid/a_1.mmd"), re.M)
     lines = [label.split("<br/>") for label in labels]
-    check(any(x[1:] for x in lines) and all(y[-1] in ",;" for x in lines for y in x[:-1]), labels)
+    check(any(x[1:] for x in lines) and all(y[-1] in ",;:" for x in lines for y in x[:-1]), labels)
 
 
 def test_a_fold_does_not_lift_a_later_line_of_the_script(t):

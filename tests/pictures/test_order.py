@@ -45,11 +45,11 @@ FIRST, LAST = map(int, os.environ.get("ORDER_SEEDS", "101..300").split(".."))
         ),
         (
             LED + "hold n3 -> n1; advance 220ms; release n3 -> n1; advance 60ms",
-            "n1: 3 more × AppendEntries, answer held on the link from n3",
+            "3 more × AppendEntries, answer held on the link from n3",
         ),
         (
             LED + "hold n1 -> n3; advance 220ms; release n1 -> n3; advance 60ms",
-            "n1: 3 more × AppendEntries, held on the link to n3",
+            "3 more × AppendEntries, held on the link to n3",
         ),
     ],
 )

@@ -266,38 +266,50 @@ static void show_chunk(const excerpt *s, moment *m, uint32_t *shown_in)
     show_catch_up(s, m);
 }
 
-/* Shows the first message that a link loses to a cut or by chance, in the whole section.  `losing`
- * has, by sender, the links that have had theirs. */
-static void show_first_loss(const excerpt *s, moment *m, sim_set *losing)
+/* Whether the moment is the first loss of its link to a cut or by chance.  `losing` has, by
+ * sender, the links that have had theirs. */
+static bool take_first_loss(const moment *m, sim_set *losing)
 {
+    if (m->kind != MOMENT_LOSS || message_look(m->received->send) == LOOK_VOTE)
+        return false;
     const sim_drop reason = m->head.first->as->message.drop;
     sim_set *links = &losing[message_from(m->received)];
     if ((reason != SIM_DROP_CUT && reason != SIM_DROP_LOSSY) ||
-        message_look(m->received->send) == LOOK_VOTE || sim_has(*links, message_to(m->received)))
-        return;
+        sim_has(*links, message_to(m->received)))
+        return false;
     *links |= sim_one(message_to(m->received));
-    routine_show_exchange(s, m, LOAD_KEPT);
+    return true;
+}
+
+/* Shows the first loss of each link of which no request has shown one. */
+static void show_first_losses(const excerpt *s)
+{
+    sim_set losing[SIM_NODES_MAX + 1] = {0};
+    for (size_t i = 0; i < s->moments.n; i++)
+        if (s->moments.at[i]->load.part != LOAD_ROUTINE)
+            take_first_loss(s->moments.at[i], losing);
+    for (size_t i = 0; i < s->moments.n; i++)
+        if (take_first_loss(s->moments.at[i], losing))
+            routine_show_exchange(s, s->moments.at[i], LOAD_KEPT);
 }
 
 static void show_notable_moments(const excerpt *s)
 {
     uint32_t chunk_shown_in[SIM_NODES_MAX + 1] = {0};
-    sim_set losing[SIM_NODES_MAX + 1] = {0};
     /* By node: the stage in which its catch-up was last shown. */
     uint32_t caught_up_in[SIM_NODES_MAX + 1] = {0};
     for (size_t i = 0; i < s->moments.n; i++) {
         moment *m = s->moments.at[i];
         if (m->load.part == LOAD_NONE)
             continue;
-        if (m->load.catches_up && caught_up_in[m->head.node] != m->load.stage) {
+        const bool ends_pause = m->appends && m->received && m->received->waits;
+        if ((m->load.catches_up || ends_pause) && caught_up_in[m->head.node] != m->load.stage) {
             caught_up_in[m->head.node] = m->load.stage;
             show_catch_up(s, m);
         }
         const message *x = m->received;
         if (x && message_look(x->send) == LOOK_SNAPSHOT && !message_answers(x))
             show_chunk(s, m, &chunk_shown_in[message_to(x)]);
-        if (x && m->kind == MOMENT_LOSS)
-            show_first_loss(s, m, losing);
         show_if_notable(s, m);
     }
     for (size_t i = s->moments.n; i-- > 0;) /* backwards: a reply that it adds may commit too */
@@ -367,8 +379,10 @@ bool routine_choose(excerpt *s)
 
     if (folds_minority)
         routine_fold_minority(s);
-    if (folds_loads)
+    if (folds_loads) {
         routine_show_loads(s);
+        show_first_losses(s);
+    }
     show_notable_moments(s);
     return true;
 }

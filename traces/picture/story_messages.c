@@ -175,7 +175,8 @@ static const char *deed_of(const teller *w, const trace_event *delivery, const t
         return JOIN(w, "votes for ", w->s->t->names[e->as->vote.candidate]);
     if (e->kind == SIM_EVENT_VOTE)
         return "campaigns";
-    const bool is_from_leader = sim_is_request(trace_envelope_of(delivery)->kind, SIM_RPC_APPEND);
+    const bool is_from_leader =
+        sim_is_request(trace_envelope_of(delivery)->kind, SIM_RPC_APPEND);
     if (e->kind == SIM_EVENT_ROLE && e->as->role.from != SIM_LEADER && is_from_leader &&
         e->as->role.to == SIM_FOLLOWER)
         return JOIN(w, "follows ", w->s->t->names[trace_sender(delivery)]);

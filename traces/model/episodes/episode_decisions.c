@@ -5,6 +5,7 @@
  *
  * Only later events show that such a message is decisive, so this pass runs before the episodes
  * are read.  It marks no request of a marked reply, because episode_messages.c adds those. */
+#include "sim/base/compare.h"
 #include "traces/causes/dependencies.h"
 #include "traces/model/episodes/episode_survey.h"
 #include "traces/model/event_times.h"
@@ -13,15 +14,21 @@
 #include "traces/model/replies.h"
 #include "traces/model/typed_fields.h"
 
-typedef struct awaited_entries { /* that a leader has not committed yet; 0: none */
-    uint64_t first, last;
+typedef struct awaited_entry {
+    uint64_t index; /* 0: none */
+    sim_us since_us;
+} awaited_entry;
+
+/* Of the entries that a leader has not committed yet, only the two ends count. */
+typedef struct awaited_entries {
+    awaited_entry first, last;
 } awaited_entries;
 
 typedef struct marker {
     const episode_survey *s;
     message_part *parts;
     uint32_t line;  /* of the latest request that is followed */
-    bool has_delay; /* a slow acknowledgment is marked, and no fault or leader has changed since */
+    bool has_delay; /* a slow commit is marked, and no fault or leader has changed since */
     struct {
         awaited_entries followed, requested;
     } leaders[SIM_NODES_MAX + 1];
@@ -119,31 +126,32 @@ static void mark_catch_up(const marker *m, const trace_event *e)
         mark(m, reply, PART_OF_ANSWER);
 }
 
-static void await_entry(awaited_entries *awaited, uint64_t index)
+static void await_entry(awaited_entries *awaited, uint64_t index, const trace_event *append)
 {
-    if (!awaited->first)
-        awaited->first = index;
-    awaited->last = index;
+    awaited->last = (awaited_entry){index, append->at_us};
+    if (!awaited->first.index)
+        awaited->first = awaited->last;
 }
 
-/* Returns whether the commit has an awaited entry.  Of a batch, the first and the last count. */
-static bool take_committed(awaited_entries *awaited, uint64_t commit)
+/* Returns how long the first entry has waited for this commit, or 0 if it still waits. */
+static sim_us take_committed(awaited_entries *awaited, const trace_event *commit)
 {
-    if (!awaited->first || awaited->first > commit)
-        return false;
-    if (awaited->last <= commit)
-        awaited->last = 0;
+    const awaited_entry first = awaited->first;
+    if (!first.index || first.index > commit->as->range.to)
+        return 0;
+    if (awaited->last.index <= commit->as->range.to)
+        awaited->last.index = 0;
     awaited->first = awaited->last;
-    return true;
+    return commit->at_us - first.since_us;
 }
 
 /* A write is followed if it has a name, and a change of members always. */
 static void read_append(marker *m, const trace_event *e)
 {
     for (const request_entry *x = request_entries_in(m->s->model, e); x; x = x->in_batch) {
-        await_entry(&m->leaders[e->node_id].requested, x->id.index);
+        await_entry(&m->leaders[e->node_id].requested, x->id.index, e);
         if (*trace_or_empty(x->attempt->as->request.name) && follow(m, x->attempt))
-            await_entry(&m->leaders[e->node_id].followed, x->id.index);
+            await_entry(&m->leaders[e->node_id].followed, x->id.index, e);
     }
     const trace_event *behind = trace_delivery_behind(m->s->t, e);
     if (behind && !is_acknowledgment(behind))
@@ -151,16 +159,9 @@ static void read_append(marker *m, const trace_event *e)
     for (uint32_t i = 0; i < e->as->append.n && e->cause; i++) {
         if (e->as->append.entries[i].kind != SIM_ENTRY_CONFIG)
             continue;
-        await_entry(&m->leaders[e->node_id].followed, e->as->append.index + i);
+        await_entry(&m->leaders[e->node_id].followed, e->as->append.index + i, e);
         mark_catch_up(m, e);
     }
-}
-
-/* Whether its exchange has taken longer than a round trip. */
-static bool is_slow(const trace *t, const trace_event *reply)
-{
-    const trace_event *request = trace_delivery_behind(t, trace_send_of(t, reply));
-    return request && reply->at_us - trace_send_of(t, request)->at_us > EPISODE_LATE_US;
 }
 
 /* Each follower's first acknowledgment of a followed entry counts until the commit.  So a write
@@ -171,23 +172,28 @@ static void read_acknowledgment(marker *m, const trace_event *e)
     uint64_t index = 0;
     if (!trace_model_acknowledged(m->s->model, e, &index) || index <= *before)
         return;
-    const awaited_entries followed = m->leaders[e->node_id].followed;
-    if ((*before < followed.first && followed.first <= index) ||
-        (*before < followed.last && followed.last <= index))
+    const uint64_t first = m->leaders[e->node_id].followed.first.index;
+    const uint64_t last = m->leaders[e->node_id].followed.last.index;
+    if ((*before < first && first <= index) || (*before < last && last <= index))
         mark(m, e, PART_OF_ANSWER);
     *before = index;
 }
 
+/* A commit that takes longer than a round trip gets the last acknowledgment of its quorum. */
 static void read_commit(marker *m, const trace_event *e)
 {
-    take_committed(&m->leaders[e->node_id].followed, e->as->range.to);
-    const bool is_requested =
-        take_committed(&m->leaders[e->node_id].requested, e->as->range.to);
-    const trace_event *last = trace_delivery_behind(m->s->t, e);
-    if (is_requested && !m->has_delay && is_acknowledgment(last) && is_slow(m->s->t, last)) {
-        mark(m, last, PART_OF_ANSWER);
-        m->has_delay = true;
-    }
+    take_committed(&m->leaders[e->node_id].followed, e);
+    const sim_us waited_us = take_committed(&m->leaders[e->node_id].requested, e);
+    if (waited_us <= EPISODE_LATE_US || m->has_delay)
+        return;
+    uint32_t n = 0;
+    const uint64_t *quorum = trace_causes(e, &n);
+    uint64_t last = 0;
+    for (uint32_t i = 0; i < n; i++)
+        if (is_acknowledgment(trace_event_numbered(m->s->t, quorum[i])))
+            last = sim_max(last, quorum[i]);
+    mark(m, trace_event_numbered(m->s->t, last), PART_OF_ANSWER);
+    m->has_delay = true;
 }
 
 static uint64_t round_of(const trace_event *reply)
@@ -240,8 +246,9 @@ static void read_send(const marker *m, const trace_event *e)
     const trace_event *cause = trace_event_numbered(t, e->cause);
     if (!cause)
         return;
-    const bool is_asked_for = cause->kind == SIM_EVENT_TIMER &&
-                              trace_verb(trace_event_numbered(t, cause->cause)) == SIM_VERB_HEARTBEAT;
+    const bool is_asked_for =
+        cause->kind == SIM_EVENT_TIMER &&
+        trace_verb(trace_event_numbered(t, cause->cause)) == SIM_VERB_HEARTBEAT;
     const bool forwards = cause->kind == SIM_EVENT_REQUEST && !trace_load_of(t, cause) &&
                           trace_envelope_of(e)->rpc == TRACE_RPC_OTHER;
     if (is_asked_for || forwards)

@@ -59,11 +59,10 @@ typedef struct told_kind { /* of message, on one link */
 } told_kind;
 
 typedef struct message_survey {
-    sim_set
-        lost_before[SIM_NODES_MAX + 1]; /* by sender: the links that have lost one */
-    message_part *parts;              /* by the position of a send */
-    size_t *campaigns;                 /* the same: the place of its failed campaign, or 0 */
-    bool *was_held;                    /* by the position of a send */
+    sim_set lost_before[SIM_NODES_MAX + 1]; /* by sender: the links that have lost one */
+    message_part *parts;                    /* by the position of a send */
+    size_t *campaigns;             /* the same: the place of its failed campaign, or 0 */
+    bool *was_held;                /* by the position of a send */
     bool *brings_news;             /* by the seq of a delivery: an episode shows its entries */
     const trace_event *delay_end;  /* the answer to the latest delayed request, or NULL */
     trace_episode_message **told;  /* by the seq of a delivery or a drop; or NULL */
@@ -474,8 +473,8 @@ static size_t chapter_of(const episode_survey *s)
     return survey->chapter;
 }
 
-/* A leader goes back through a follower's log, and each refused step says something new.  For the
- * refusal of such a step, this is 1 + the index at which it asks; else 0. */
+/* A leader goes back through a follower's log, and each refused step says something new.  For
+ * the refusal of such a step, this is 1 + the index at which it asks; else 0. */
 static uint64_t refused_step(const episode_survey *s, const trace_event *e)
 {
     if (!s->has_room || !is_refusal(trace_envelope_of(e)))
@@ -500,6 +499,7 @@ static told_kind *kind_of(const episode_survey *s, const trace_event *e)
                               e->as->message.rule,
                               s->messages->parts[m->send] == PART_OF_VICTORY,
                               refused_step(s, e),
+                              s->has_room && is_tampered_with(s, e),
                               e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
     const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
     return sim_map_place(s->messages->pool, &s->messages->kinds, key);
@@ -565,9 +565,21 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
         return;
     }
     kind->message = tell(s, e, stands_alone);
-    kind->message->is_plain = part == PART_OF_SCRIPT;
+    kind->message->is_plain =
+        (part == PART_OF_SCRIPT || is_wanted(s, e)) && !stands_alone && !is_tampered_with(s, e);
     kind->chapter = chapter;
     kind->link_fault = *episode_link(s, head->from, head->to);
+}
+
+/* A cut also takes the heartbeats and acknowledgments in flight.  Their rows would part those
+ * of `cut n1 <-> n2 n3`, and the next loss says the same. */
+static bool is_caught_in_passing(const episode_survey *s, const trace_event *drop)
+{
+    const trace_envelope *m = trace_envelope_of(drop);
+    const bool acknowledges = m->rpc == TRACE_RPC_APPEND && m->answer == TRACE_YES;
+    return drop->kind == SIM_EVENT_DROP && drop->as->message.drop == SIM_DROP_CUT &&
+           (acknowledges || trace_is_empty_append(m)) &&
+           trace_send_of(s->t, drop)->seq + 1 < drop->seq;
 }
 
 /* For a message that is lost to a fault, and that does not matter otherwise. */
@@ -586,7 +598,8 @@ static void read_routine_loss(episode_survey *s, const trace_event *drop)
     }
     const bool may_delay_load = trace_envelope_of(drop)->rpc == TRACE_RPC_APPEND;
     const sim_drop reason = drop->as->message.drop;
-    const bool shows_fault = reason == SIM_DROP_CUT || (reason == SIM_DROP_LOSSY && s->has_room);
+    const bool shows_fault =
+        reason == SIM_DROP_CUT || (reason == SIM_DROP_LOSSY && s->has_room);
     if ((episode_is_flooded(s) && !may_delay_load) || s->story->is_brief || !shows_fault ||
         sim_has(s->messages->lost_before[head->from], head->to))
         return;
@@ -662,6 +675,8 @@ void episode_read_messages(episode_survey *s, const trace_event *e)
         s->messages->delay_end = answer;
     if (stands_alone || matters(s, e))
         tell_or_count(s, e, stands_alone);
+    else if (s->has_room && is_caught_in_passing(s, e))
+        return;
     else if (is_cut || is_lossy || finds_node_down)
         read_routine_loss(s, e);
     else if (teller_of(s, e))
