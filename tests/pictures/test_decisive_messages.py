@@ -1,4 +1,4 @@
-"""A picture draws the messages that decide a campaign, a request or a snapshot, also under a load."""
+"""A picture draws the messages that decide a campaign, a request or a snapshot."""
 
 import re
 
@@ -35,7 +35,7 @@ def arrows(t, text, *options):
     """Mermaid's, as "n1 ->> n2 : label"."""
     render(t, text, "a.mmd", *options)
     lines = re.findall(r"(?m)^ *(\S+ --?(?:>>|x) .*)$", t.read("a.mmd"))
-    return "\n".join(lines).replace("<br/>", " / ")
+    return "\n".join(lines).replace("<br/>", " / ").replace("#40;", "(")
 
 
 def has_in_order(told, wanted):
@@ -79,7 +79,7 @@ def has_in_order(told, wanted):
         ),
         pytest.param(
             f'{LED}{LOAD}read n2 "get" as r\nawait r ok within 1s\n',
-            'ReadIndex n2 → n1 ~ round 1 ~ ReadIndexReply n1 → n2 ~ read "get" as r at n2: returns',
+            'ReadIndex n2 → n1 ~ round 1 ~ ReadIndexReply n1 → n2 ~ as r at n2: returns',
             id="a follower's read under a load",
         ),
         pytest.param(
@@ -89,7 +89,7 @@ def has_in_order(told, wanted):
         ),
         pytest.param(
             "cluster 3\nspare n4\nelect n1\nadd n4\nsettle\n",
-            'n4 → n1 ok match 1\nn1 writes "add n4" ~ n2 n3 → n1 ok match 2\nchange "add n4" (2@1): ok',
+            'n4 → n1 ok match 1\nn1 writes "add n4" ~ n2 n3 → n1 ok match 2\nchange "add n4"',
             id="a new member",
         ),
         pytest.param(
@@ -120,6 +120,17 @@ def has_in_order(told, wanted):
             f"{LED}{LOAD}cut n1 <-> n2 n3\nadvance 60ms\nheal\n",
             "\nn1 is cut off\n ~ AppendEntries n1 → n2 n3",
             id="one line cuts several links",
+        ),
+        pytest.param(
+            LOST_CHUNK.replace("drop n1 -> n3 InstallSnapshot", "crash n3\nrestart n3"),
+            "n3 crashes ~ has 0 bytes ~ bytes 0–8 of 45 ~ n3 installs",
+            id="a snapshot that begins again",
+        ),
+        pytest.param(
+            f'{LED}load api "add 1" every 50ms timeout 90ms\ncut n2 n3 -> n1\nadvance 99ms\n'
+            "crash n1\nheal\nelect n2\n",
+            "n1 → n2 T1 +2@1 ~ AppendEntriesReply n2 → n1 ok match 2 · lost",
+            id="the request of a lost acknowledgment in an outage",
         ),
         pytest.param(
             LOST_CHUNK,
@@ -193,6 +204,12 @@ def test_a_result_labels_the_last_arrow_and_each_arrow_names_its_message(t):
     ), drawn
 
 
+def test_a_label_is_broken_before_a_remark_and_before_what_follows(t):
+    drawn = arrows(t, LOST_CHUNK + ROUTINE)
+    assert "bytes 8–16 of 45 / (3 more follow)" in drawn
+    assert "bytes 40–45 of 45 / n3 installs" in drawn
+
+
 def test_rounds_that_lose_different_messages_are_no_loop(t):
     start = "cluster 2\noption election_timeout 5s..6s\nelect n1\nconverge\n"
     drawn = arrows(t, start + "link n1 <-> n2 loss 60%\nadvance 900ms\n", "--messages")
@@ -210,13 +227,15 @@ def test_a_loop_names_its_node_first(t):
 
 def test_the_first_grant_of_a_double_vote_is_connected_with_the_failure(t):
     text = "cluster 3\nbug vote_twice\ncut n1 <-> n2\ntimeout n1\ndeliver n1 -> n3\n"
-    text += 'deliver n3 -> n1\ndrop n1 -> n3\ntimeout n2\nsettle\nexpect violation "Election Safety"\n'
+    text += 'deliver n3 -> n1\ndrop n1 -> n3\ntimeout n2\nsettle\n'
+    text += 'expect violation "Election Safety"\n'
     assert "n3 -->> n1 : ● granted T1" in arrows(t, text)
 
 
 def test_a_denial_after_the_end_of_a_campaign_says_so(t):
     text = "cluster 4\nelect n1\nisolate n4\nremove n4\nconverge\nheal\ntimeout n4\nsettle\n"
-    assert "denied T1 / ignored: a vote for an election that is over" in arrows(t, text, "--messages")
+    drawn = arrows(t, text, "--messages")
+    assert "denied T1 / ignored: a vote for an election that is over" in drawn
 
 
 def test_the_bar_of_a_pre_candidate_ends_with_its_role(t):

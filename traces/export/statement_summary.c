@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+enum { LABEL_COLUMNS = 40 }; /* of a story's arrow between neighbors */
+
 typedef struct column_span {
     int32_t first, last; /* first > last: it is empty */
 } column_span;
@@ -28,7 +30,8 @@ static column_span span_of(const excerpt *s, sim_set nodes)
 static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t end)
 {
     const int32_t gaps = length_max(abs(end - hub), 1);
-    const size_t usual = (size_t)length_min(LANE_COLUMNS * gaps + 8, (int32_t)b->limits.band_columns);
+    const size_t usual =
+        (size_t)length_min(LANE_COLUMNS * gaps + 8, (int32_t)b->limits.band_columns);
     const size_t columns = usual + (b->s->options.story ? 8 : 0); /* a message's type is long */
     if (row->arrows.lost)
         b->out->has_losses = true;
@@ -67,18 +70,26 @@ static bool shows_ends(const excerpt *s, const summary_row *row)
     return true;
 }
 
-/* What comes of a message begins a new line, in the place of the dot. */
+/* What comes of a message begins a new line, in the place of the dot.  So does a remark on the
+ * message that would be broken otherwise. */
 static const char *label_of(excerpt *s, const summary_row *row)
 {
+    const uint32_t ends = row->arrows.ends_piece;
+    const uint32_t dot = row->arrows.dot_piece;
     sim_text text = {0};
-    const char *separator = "";
+    size_t used = 0; /* of the line */
     for (uint32_t i = 0; i < row->words.n; i++) {
-        if (i && i == row->arrows.dot_piece) {
-            separator = "\n";
-        } else if (!i || i != row->arrows.ends_piece || !shows_ends(s, row)) {
-            sim_text_format(&text, "%s%s", separator, row->words.at[i].text);
-            separator = " ";
-        }
+        const piece *p = &row->words.at[i];
+        if (i && (i == dot || (i == ends && shows_ends(s, row))))
+            continue;
+        const size_t columns = 1 + sim_text_cells(p->text, strlen(p->text));
+        const bool is_remark = ends && i > ends + 1 && p->look == LOOK_DIM && (!dot || i < dot);
+        const bool breaks =
+            (dot && i == dot + 1) || (is_remark && used + columns > LABEL_COLUMNS);
+        if (i)
+            sim_text_char(&text, breaks ? '\n' : ' ');
+        sim_text_put(&text, p->text);
+        used = breaks ? columns : used + columns;
     }
     return sim_arena_keep(&s->arena, &text);
 }

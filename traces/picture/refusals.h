@@ -18,7 +18,7 @@ void refusal_words(excerpt *s, const moment *m, pieces *out);
 /* Whether all that the moment receives are replies that turn down a snapshot of an old term.
  * Their fields look like those of a reply that asks for the first chunk. */
 bool refusal_is_of_snapshot(const excerpt *s, const moment *m);
-/* The reason that the engine gives in this SEND, or NULL.  A leader does not "hear a leader". */
+/* The engine's reason in this SEND, or NULL.  But a leader does not "hear a leader". */
 const char *refusal_given(const excerpt *s, const trace_event *reply);
 
 #endif

@@ -254,8 +254,8 @@ static void show_grounds(const excerpt *s, moment *m)
     }
 }
 
-/* Shows the first chunk of a snapshot that a node gets in a stage, and the next after one that the
- * script has dropped.  `shown_in` is the stage in which the node has got such a chunk, or 0. */
+/* Shows the first chunk of a snapshot that a node gets in a stage, and the next after one that
+ * the script has dropped.  `shown_in` is the stage in which it has got such a chunk, or 0. */
 static void show_chunk(const excerpt *s, moment *m, uint32_t *shown_in)
 {
     if (m->kind == MOMENT_LOSS && moment_is_tampered(m))

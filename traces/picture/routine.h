@@ -13,11 +13,11 @@
  * failure.  Of an outage, the first request, the longest one and the success that ends it are
  * drawn, with the messages on their paths (traces/model/paths.h).  So is one request of the
  * steady service, and one that a fault slows down.  So are the first message that a link loses,
- * and the first chunk of a snapshot.  Of many outages in one stage, some are only counted.  A *stage* lasts from
- * one change, such as a fault, a repair or a new leader, to the next.  A band counts requests
- * of one stage.  Bands also count the failed campaigns that repeat an earlier one.  While no
- * load runs, only these are routine, and only in a section where they keep getting votes.
- * Otherwise they are cycles.
+ * and the first chunk of a snapshot.  Of many outages in one stage, some are only counted.  A
+ * *stage* lasts from one change, such as a fault, a repair or a new leader, to the next.  A
+ * band counts requests of one stage.  Bands also count the failed campaigns that repeat an
+ * earlier one.  While no load runs, only these are routine, and only in a section where they
+ * keep getting votes. Otherwise they are cycles.
  *
  *     routine.c        chooses the moments that are drawn, with the files of routine_choice.h
  *     routine_bands.c  puts the others into bands

@@ -486,6 +486,16 @@ static uint64_t refused_step(const episode_survey *s, const trace_event *e)
     return goes_back ? 1 + trace_event_fields(request).prev.index : 0;
 }
 
+/* Whether it is the chunk that follows a reply which confirms no byte, as after a restart. */
+static bool begins_snapshot_again(const episode_survey *s, const trace_event *e)
+{
+    if (!s->has_room || !sim_is_request(trace_envelope_of(e)->kind, SIM_RPC_SNAPSHOT))
+        return false;
+    const trace_event *reply = trace_delivery_behind(s->t, trace_send_of(s->t, e));
+    return reply && trace_envelope_of(reply)->rpc == TRACE_RPC_SNAPSHOT &&
+           !trace_event_fields(reply).taken;
+}
+
 /* The result is valid until the next call. */
 static told_kind *kind_of(const episode_survey *s, const trace_event *e)
 {
@@ -499,6 +509,7 @@ static told_kind *kind_of(const episode_survey *s, const trace_event *e)
                               e->as->message.rule,
                               s->messages->parts[m->send] == PART_OF_VICTORY,
                               refused_step(s, e),
+                              begins_snapshot_again(s, e),
                               s->has_room && is_tampered_with(s, e),
                               e->kind == SIM_EVENT_DROP ? e->as->message.drop : 0};
     const uint64_t key = sim_hash_bytes(sim_hash_string(m->type), facts, sizeof facts);
@@ -566,7 +577,7 @@ static void tell_or_count(episode_survey *s, const trace_event *e, bool stands_a
     }
     kind->message = tell(s, e, stands_alone);
     kind->message->is_plain =
-        (part == PART_OF_SCRIPT || is_wanted(s, e)) && !stands_alone && !is_tampered_with(s, e);
+        (part != PART_ROUTINE || is_wanted(s, e)) && !stands_alone && !is_tampered_with(s, e);
     kind->chapter = chapter;
     kind->link_fault = *episode_link(s, head->from, head->to);
 }
@@ -617,12 +628,25 @@ static void read_answered_request(episode_survey *s, const trace_event *e)
         s->messages->told[teller_of(s, e)]->more++;
 }
 
+/* An outage may take the place of such a write's episode, and so of its arrows. */
+static bool is_failed_write_of_load(const episode_survey *s, sim_entry_id id)
+{
+    const trace_event *request = s->has_load ? request_attempt_for(s->model, id) : NULL;
+    if (!request || !trace_load_of(s->t, request))
+        return false;
+    const request_record *r = request_record_of(s->model, request);
+    return !r->outcome || r->outcome->as->request.status != SIM_STATUS_OK || r->miss;
+}
+
 static void note_news(const episode_survey *s, const trace_event *append)
 {
     const trace_event *delivery = trace_delivery_behind(s->t, append);
-    for (uint32_t i = 0; delivery && i < append->as->append.n; i++)
-        s->messages->brings_news[delivery->seq] |=
-            episode_is_news(&append->as->append.entries[i]);
+    for (uint32_t i = 0; delivery && i < append->as->append.n; i++) {
+        const sim_entry *entry = &append->as->append.entries[i];
+        const sim_entry_id id = {append->as->append.index + i, entry->term};
+        if (episode_is_news(entry) && !is_failed_write_of_load(s, id))
+            s->messages->brings_news[delivery->seq] = true;
+    }
 }
 
 static void note_event(episode_survey *s, const trace_event *e)

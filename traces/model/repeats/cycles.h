@@ -64,8 +64,8 @@ typedef struct trace_cycle {
     sim_set heard;    /* servers that answer in some round */
     sim_set paused;   /* servers that it asks while they are paused; no count below has them */
     bool all_answered;
-    bool losses_differ; /* some round loses other messages than the first */
-    sim_set lost_to, lost_from; /* of the first round */
+    bool losses_differ;                     /* some round loses other messages than the first */
+    sim_set lost_to, lost_from;             /* of the first round */
     uint64_t unasked[SIM_NODES_MAX + 1];    /* by id: rounds that sent nothing to this member */
     uint64_t unanswered[SIM_NODES_MAX + 1]; /* by id: rounds that asked it and got no answer */
     /* Rounds that got no answer either, but whose request or answer is still in flight when
