@@ -30,6 +30,7 @@ START_TEST(who_was_removed_stands_no_more_until_it_is_taken_back)
     told.as.vote_reply.left_out = (raft_entry_id){.index = 2, .term = 1};
     ck_assert_str_eq(rig_receive(&g, told), "candidate>follower; arm election");
     ck_assert_str_eq(rig_receive(&g, told), "ignored");
+    ck_assert_str_eq(g.why, "a vote for an election that is over");
     ck_assert_str_eq(rig_timeout(&g), "ignored; arm election");
     ck_assert_str_eq(rig_campaign(&g), "ignored");
     rig_append(&g, 1, 3, 1, 1, 2, "1");
@@ -37,6 +38,9 @@ START_TEST(who_was_removed_stands_no_more_until_it_is_taken_back)
     rig_append_config(&g, 1, 3, 2, 1, 2, (raft_configuration){.voters = 7});
     rig_timeout(&g);
     ck_assert_int_eq(g.r->role, RAFT_CANDIDATE);
+    told.term = g.r->term;
+    ck_assert_str_eq(rig_receive(&g, told), "ignored");
+    ck_assert_str_eq(g.why, "a later configuration has the candidate as a member");
     rig_free(&g);
 }
 END_TEST

@@ -186,7 +186,10 @@ def test_no_later_write_of_a_load_succeeds_above_a_slow_acknowledgment(t):
         (LOST_CHUNK, "refused ~ bytes 0–8 ~ lost: dropped ~ bytes 8–16 ~ has 45 bytes, done"),
         (FAR_QUORUM.replace("35ms..40ms", "15ms..16ms"), "n3 -->> n1 : ok match 6"),
         (f"{LED}{LOAD}cut n1 -> n3\nadvance 100ms\n", "n1 -x n3"),
-        (f"{LED}{LOAD}pause n3\nadvance 100ms\nresume n3\nadvance 9ms\n", "n3 : AppendEntries T1 +6@1"),
+        (
+            f"{LED}{LOAD}pause n3\nadvance 100ms\nresume n3\nadvance 9ms\n",
+            "n3 : AppendEntries T1 +6@1",
+        ),
     ],
 )
 def test_the_bands_of_a_load_leave_out_what_decides(t, text, wanted):
