@@ -376,15 +376,25 @@ static void add_effects_of_lines(const trace *t, trace_dependencies *d)
             distance_lower(d, e->seq, DISTANCE_FAR);
 }
 
-/* A vote that is a fact of the violation is also the reply that grants it. */
+static bool is_grant(const trace_event *e)
+{
+    return sim_event_is_message(e->kind) && trace_envelope_of(e)->rpc == TRACE_RPC_VOTE &&
+           trace_envelope_of(e)->answer == TRACE_YES;
+}
+
+/* A vote that is a fact of the violation is also the reply that grants it, and the victory that
+ * this brings.  The fact may be either the vote or the reply. */
 static void add_grants(const trace *t, const trace_event *fact, trace_dependencies *d)
 {
-    const trace_event *request =
-        fact && fact->kind == SIM_EVENT_VOTE ? trace_delivery_behind(t, fact) : NULL;
-    for (const trace_event *e = fact; request && e < t->events + t->events_n; e++)
-        if (sim_event_is_message(e->kind) && trace_envelope_of(e)->answer == TRACE_YES &&
-            trace_delivery_behind(t, trace_send_of(t, e)) == request)
+    if (!fact || (fact->kind != SIM_EVENT_VOTE && !is_grant(fact)))
+        return;
+    const trace_event *request = trace_delivery_behind(t, fact);
+    for (const trace_event *e = fact; request && e < t->events + t->events_n; e++) {
+        const trace_event *grant = e->kind == SIM_EVENT_ROLE ? trace_delivery_behind(t, e) : e;
+        if (grant && is_grant(grant) &&
+            trace_delivery_behind(t, trace_send_of(t, grant)) == request)
             distance_lower(d, e->seq, DISTANCE_FAR);
+    }
 }
 
 /* What is expected and has not happened may have needed any message that did not arrive. */
