@@ -9,7 +9,7 @@ from summary_claims import SVG, names, pages_of, rows_of
 IS_LOGS = re.compile("all logs|log of")
 LEGEND = r"Legend:|((green )?bar|(dashed )?arrow|line to ×|●) = |routine messages are"
 # It belongs to a neighboring row.  A further arrow of a story names only its message.
-ASIDE = r"still cut  |(to|from) n\d|([A-Z][a-z]+){2,}$|messages$|RequestVoteReply granted$"
+ASIDE = r"still cut  |(to|from) n\d|([A-Z][a-z]+){2,}( \+\S+)?$|messages$|RequestVoteReply granted$"
 # What a page's markup has, and what its legend then has to say.
 SIGNS = {
     r'class="(lead|pl) ': "green:",

@@ -78,6 +78,22 @@ def has_in_order(told, wanted):
             id="a read",
         ),
         pytest.param(
+            'cluster 5\nelect n1\npartition n1 n2 | others\nread n1 "get" as r\nsettle\nheal\n',
+            "n1 → n2 heartbeat T1 round 1 ~ n2 → n1 ok match 1 round 1\nthe network heals",
+            id="a read without a quorum",
+        ),
+        pytest.param(
+            f"{LED}transfer n1 -> n3\nsettle\n",
+            "RequestVote n3 → n1 ~ n1 steps down: it learns of term 2\n ~ n3 leads term 2",
+            id="a step-down before the election",
+        ),
+        pytest.param(
+            f'{LED}load app "add 1" every 50ms timeout 200ms\nadvance 300ms\npause n1\n'
+            "advance 900ms\nresume n1\nadvance 100ms\n",
+            'n1 resumes\nn1 writes 3× "add 1" of app: pending ~ repairs n1',
+            id="an entry whose client has given up",
+        ),
+        pytest.param(
             f'{LED}{LOAD}read n2 "get" as r\nawait r ok within 1s\n',
             'ReadIndex n2 → n1 ~ round 1 ~ ReadIndexReply n1 → n2 ~ as r at n2: returns',
             id="a follower's read under a load",
@@ -203,7 +219,7 @@ def test_a_result_labels_the_last_arrow_and_each_arrow_names_its_message(t):
         drawn,
         "n2 ->> n5 : RequestVote T2 last 1@1\nn3 -->> n2 : RequestVoteReply granted\n"
         "n4 -->> n2 : RequestVoteReply granted / n2 leads term 2 ~ "
-        'n2 ->> n4 : AppendEntries\nn2 ->> n5 : n2 writes "add 0" to n3 n4 n5: ok',
+        'n2 ->> n4 : AppendEntries +3@2\nn2 ->> n5 : n2 writes "add 0" to n3 n4 n5: ok',
     ), drawn
 
 
@@ -262,3 +278,60 @@ def test_a_line_stands_beside_its_cross_and_the_wait_above_it(t, line, rise):
 
     label = y_of("heartbeat" if rise else "crash")
     assert y_of(line.replace(">", "&gt;")) == label - rise
+
+
+SPLIT = """cluster 5
+preset elected n1
+crash n1
+timeout n2
+timeout n3
+deliver n2 -> n4
+deliver n3 -> n5
+settle
+section "Second round"
+elect n3
+"""
+
+
+def test_the_bar_of_a_candidate_reaches_the_request_that_ends_it(t):
+    story(t, SPLIT + ROUTINE)
+    rows = [row for _, words, row in rows_of(t.path("a.svg")) if words == "Second round"]
+    heading = float(rows[0].find("{*}text").get("y"))
+    ends = re.findall(r'class="can[^>]*V([\d.]+)', t.read("a.svg"))
+    assert min(map(float, ends)) > heading + 10
+
+
+def test_each_denial_has_its_own_reason(t):
+    drawn = arrows(t, SPLIT + ROUTINE).replace("#58;", ":")
+    assert "n3 -->> n2 : RequestVoteReply denied T2: / it has voted for itself\n" in drawn
+    assert "n5 -->> n2 : RequestVoteReply denied T2: / it has voted for another" in drawn
+
+
+def test_an_election_draws_no_vote_without_its_request(t):
+    assert "RequestVote" not in arrows(t, LED + ROUTINE)
+    assert "n1 leads term 1" in t.read("a.mmd")
+
+
+def test_rounds_with_a_held_message_are_no_loop(t):
+    text = f"{LED}hold n1 -> n2 TimeoutNow\ntransfer n1 -> n2\nadvance 400ms\n"
+    render(t, text, "a.mmd", "--messages")
+    assert "+ TimeoutNow" in t.read("a.mmd").replace("<br/>", " ")
+    assert not re.search("loop .*TimeoutNow", t.read("a.mmd"))
+
+
+def test_a_line_that_is_over_before_a_gap_stands_above_it(t):
+    text = "cluster 3\npreset elected n1\nhold disk n1\ncrash n1\nrelease disk n1\nelect n2\n"
+    render(t, text, "a.svg")
+    page = t.read("a.svg")
+    release, gap, elect = (
+        float(re.search(rf' y="([\d.]+)"[^>]*>(?:<tspan[^>]*>)?{words}', page)[1])
+        for words in ("release disk n1", r"\+2\d\d ms", "elect n2")
+    )
+    assert release < gap < elect
+
+
+def test_a_forgotten_vote_and_its_victory_are_connected_with_the_failure(t):
+    text = "cluster 3\nbug vote_not_durable\ncut n1 <-> n2\ntimeout n1\nsettle until n1 leader\n"
+    text += "drop all n1 -> n3\ncrash n3\nrestart n3\ntimeout n2\nsettle\n"
+    assert "n3 -->> n1 : ● granted T1" in arrows(t, text + 'expect violation "Election Safety"\n')
+    assert "● leader T1" in t.read("a.mmd")

@@ -142,7 +142,7 @@ def test_the_timer_of_a_spare_is_drawn_only_on_request(t):
 def test_a_further_arrow_names_its_message(t, ending):
     render(t, LED + ROUTINE, f"a.{ending}").expect(0, err="drew the story")
     text = t.read(f"a.{ending}")
-    assert len(re.findall(r"(?m)n2 : (?:\S+ · )?AppendEntries$", text)) == 12
+    assert len(re.findall(r"(?m)n2 : (?:\S+ · )?AppendEntries \+\d+@1$", text)) == 12
     assert "the same" not in text
     assert text.splitlines()[-1 - (ending == "puml")].count("<br/>") <= 1
     assert "delivered" not in text

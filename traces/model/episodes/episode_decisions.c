@@ -230,12 +230,40 @@ static void mark_confirmations(const marker *m, const request_record *read)
         mark(m, of_follower[id], PART_OF_ANSWER);
 }
 
+/* Each follower's first acknowledgment of a message that has left the request's node since the
+ * request.  The search ends at `end`, which may be NULL, or with that node's office. */
+static void mark_round(const marker *m, const trace_event *request, const trace_event *end)
+{
+    const trace *t = m->s->t;
+    sim_set heard = 0;
+    for (const trace_event *e = request; e < (end ? end : t->events + t->events_n); e++) {
+        if (e->node_id != request->node_id)
+            continue;
+        if (e->kind == SIM_EVENT_ROLE || e->kind == SIM_EVENT_CRASH)
+            break;
+        if (!is_acknowledgment(e) || sim_has(heard, trace_sender(e)))
+            continue;
+        const trace_event *call = trace_delivery_behind(t, trace_send_of(t, e));
+        if (call && trace_send_of(t, call) > request) {
+            mark(m, e, PART_OF_ANSWER);
+            heard |= sim_one(trace_sender(e));
+        }
+    }
+}
+
 static void read_request(marker *m, const trace_event *e)
 {
     const request_record *r = request_record_of(m->s->model, e);
-    if (r && r->kind == TRACE_REQUEST_READ && e->as->request.linearizable && r->outcome &&
-        r->outcome->as->request.status == SIM_STATUS_OK && follow(m, e))
+    if (!r || r->kind != TRACE_REQUEST_READ || !e->as->request.linearizable)
+        return;
+    const bool is_served = r->outcome && r->outcome->as->request.status == SIM_STATUS_OK;
+    const bool has_name = *trace_or_empty(e->as->request.name);
+    if (!(is_served || has_name) || !follow(m, e))
+        return;
+    if (is_served)
         mark_confirmations(m, r);
+    if (has_name) /* it may have waited for its quorum, or never got one */
+        mark_round(m, e, r->outcome);
 }
 
 static void read_send(const marker *m, const trace_event *e)

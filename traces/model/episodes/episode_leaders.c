@@ -13,14 +13,15 @@ static uint64_t known_term(const trace_node *n)
 
 /* ---- leaders ---- */
 
-/* A leader that has learnt of the term before the winner's campaign keeps its own row. */
+/* A leader that has learnt of the term before the winner's campaign keeps its own row.  So does
+ * every leader of a story, whose bar must end where it steps down. */
 static trace_episode *add_election(episode_survey *s, const trace_event *e, sim_id leader,
                                    uint64_t term, const trace_campaign *campaign)
 {
     sim_set deposed = 0;
-    for (size_t place = s->out->n; place; place--) {
+    for (size_t place = s->story ? 0 : s->out->n; place; place--) {
         trace_episode *last = episode_at(s, place);
-        if (last->kind != TRACE_EPISODE_STEP_DOWN || last->matters || last->term.last != term ||
+        if (last->kind != TRACE_EPISODE_STEP_DOWN || last->term.last != term ||
             last->term.first >= term || last->node == leader ||
             (campaign && last->first < campaign->began))
             break;
@@ -42,6 +43,18 @@ void episode_add_reported_leader(episode_survey *s, const trace_event *e, sim_id
     add_election(s, e, leader, term, NULL);
 }
 
+/* The voters whose request for a vote has an episode.  `campaign` may be NULL. */
+static sim_set told_requests(const episode_survey *s, const trace_campaign *campaign)
+{
+    sim_set asked = 0;
+    for (const trace_call *c = campaign ? campaign->calls : NULL; c; c = c->of_campaign) {
+        const trace_envelope *m = trace_envelope_of(c->request.send);
+        if (m->rpc == TRACE_RPC_VOTE && episode_has_told(s, c->request.end))
+            asked |= sim_one(m->head.to);
+    }
+    return asked;
+}
+
 static void read_election(episode_survey *s, const trace_event *e)
 {
     const trace_node *n = episode_node(s, e->node_id);
@@ -52,7 +65,9 @@ static void read_election(episode_survey *s, const trace_event *e)
     trace_episode *x = add_election(s, e, e->node_id, known_term(n), campaign);
     x->miscount = trace_miscount_of(s->t, e, n);
     x->peers = (quorum ? quorum : votes) | x->miscount.old_votes | x->miscount.pre_votes;
-    x->term.told_votes = episode_told_votes(s, e->node_id, known_term(n));
+    x->term.drawn_votes = x->peers & ~episode_told_votes(s, e->node_id, known_term(n));
+    if (s->story)
+        x->term.drawn_votes &= told_requests(s, campaign);
     episode_involve(s, s->out->n, x->peers);
     s->electors[e->node_id].term = known_term(n);
 }
@@ -73,7 +88,7 @@ static void read_step_down(episode_survey *s, const trace_event *e)
     const uint64_t from = s->electors[e->node_id].term;
     const uint64_t to = term_after_step(s, e);
     trace_episode *election = episode_if_last(s, TRACE_EPISODE_ELECTION);
-    if (election && from < to && election->term.last == to) {
+    if (!s->story && election && from < to && election->term.last == to) {
         election->term.deposed |= sim_one(e->node_id);
         episode_involve(s, s->out->n, sim_one(e->node_id));
         return;

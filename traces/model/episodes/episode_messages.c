@@ -431,6 +431,25 @@ static bool has_told_answers(const episode_survey *s, const trace_event *first,
            (is_wanted(s, first) && is_wanted(s, e));
 }
 
+static bool refuses_stale_term(const episode_survey *s, const trace_event *reply)
+{
+    const trace_event *request = trace_model_request(s->model, reply);
+    return request &&
+           trace_envelope_of(request)->head.term < trace_envelope_of(reply)->head.term;
+}
+
+/* A log is its owner's own reason to refuse an append, and an office to deny a vote. */
+static bool have_same_reason(const episode_survey *s, const trace_event *a,
+                             const trace_event *b)
+{
+    if (trace_envelope_of(a)->rpc == TRACE_RPC_APPEND)
+        return refuses_stale_term(s, a) && refuses_stale_term(s, b);
+    return !trace_node_leads(episode_node(s, trace_envelope_of(a)->head.from)) &&
+           !trace_node_leads(episode_node(s, trace_envelope_of(b)->head.from)) &&
+           sim_equals(trace_or_empty(trace_send_of(s->t, a)->as->message.why),
+                      trace_or_empty(trace_send_of(s->t, b)->as->message.why));
+}
+
 /* Whether the words of the message are true of this one too, which has another peer. */
 static bool can_share(const episode_survey *s, const trace_episode_message *message,
                       const trace_event *e)
@@ -450,6 +469,8 @@ static bool can_share(const episode_survey *s, const trace_episode_message *mess
         return false;
     if (e->kind == SIM_EVENT_DROP)
         return first->as->message.drop == e->as->message.drop;
+    if (is_refusal(m) && !e->as->message.ignored && !have_same_reason(s, first, e))
+        return false;
     const bool is_plain =
         !message->outlasted && !own.outlasted && !message->is_late && !own.is_late;
     return is_plain && (m->reply || has_told_answers(s, first, e)) &&
