@@ -213,6 +213,23 @@ def test_the_bands_of_a_load_leave_out_what_decides(t, text, wanted):
     assert has_in_order(drawn, wanted), drawn
 
 
+def test_an_arrow_of_folded_writes_names_no_batch(t):
+    drawn = arrows(t, f"{LED}{LOAD}crash n1\nelect n2\n{ROUTINE}")
+    assert has_in_order(drawn, "n1 ->> n2 : AppendEntries\nn1 ->> n3 : n1 writes 4×"), drawn
+
+
+def test_a_lost_refusal_keeps_its_reason(t):
+    held = 'hold n1 -> n3\npropose n1 "add 1"\nsettle\ncrash n1\nelect n2\nrelease n1 -> n3\n'
+    drawn = arrows(t, f"{LED}{held}settle\n", "--messages")
+    assert "n3 --x n1 : refused (stale term), lost: node is down" in drawn
+
+
+def test_a_retry_says_so(t):
+    first = 'request alice "add 5" to n1 as w\ndrop n1 -> alice\nsettle\n'
+    drawn = arrows(t, f"{LED}{first}retry w to n1\nsettle\n", "--messages")
+    assert "->> n1 : add 5, retry" in drawn
+
+
 def test_a_result_labels_the_last_arrow_and_each_arrow_names_its_message(t):
     drawn = arrows(t, "cluster 5\nelect n1\ncrash n1\nelect n2\n" + ROUTINE)
     assert has_in_order(

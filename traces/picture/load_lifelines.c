@@ -457,12 +457,11 @@ static void draw_figure_request(drawing *d, moment *m, const trace_event *reques
     const bool was_down = m->after.down && m->after.seq <= request->seq + 1;
     if (was_down)
         make_loss(m, m->column, "node is down");
-    const load_call call = {
-        .node = request->node_id,
-        .words = figure_command_of(s, request),
-        .reason = request_opens_session(s->t, request) ? "first opens a session" : NULL,
-        .look = LOOK_CLIENT,
-        .sent_us = request->at_us};
+    const load_call call = {.node = request->node_id,
+                            .words = figure_command_of(s, request),
+                            .reason = request_remark(s->t, request),
+                            .look = LOOK_CLIENT,
+                            .sent_us = request->at_us};
     connect(d, call, request, from, m);
 }
 

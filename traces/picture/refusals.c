@@ -180,3 +180,13 @@ void refusal_words(excerpt *s, const moment *m, pieces *out)
     if (list.has_more)
         pieces_add(out, LOOK_DIM, "…");
 }
+
+void refusal_words_in_parentheses(excerpt *s, const moment *m, pieces *out)
+{
+    const uint32_t first = out->n;
+    refusal_words(s, m, out);
+    if (out->n == first)
+        return;
+    out->at[first].text = words_join(&s->arena, "(", out->at[first].text, NULL);
+    out->at[out->n - 1].text = words_join(&s->arena, out->at[out->n - 1].text, ")", NULL);
+}

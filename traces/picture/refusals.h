@@ -15,6 +15,7 @@ const char *refusal_objection(excerpt *s, const trace_event *delivery);
 /* Adds a piece for each reason of the refusals that the moment received, if the trace gives
  * any. */
 void refusal_words(excerpt *s, const moment *m, pieces *out);
+void refusal_words_in_parentheses(excerpt *s, const moment *m, pieces *out);
 /* Whether all that the moment receives are replies that turn down a snapshot of an old term.
  * Their fields look like those of a reply that asks for the first chunk. */
 bool refusal_is_of_snapshot(const excerpt *s, const moment *m);
