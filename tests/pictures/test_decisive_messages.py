@@ -218,6 +218,26 @@ def test_an_arrow_of_folded_writes_names_no_batch(t):
     assert has_in_order(drawn, "n1 ->> n2 : AppendEntries\nn1 ->> n3 : n1 writes 4×"), drawn
 
 
+def test_a_copy_that_leaves_after_the_commit_stands_below_it(t):
+    text = (
+        "cluster 3\npreset elected n1\ncut n1 <-> n3\nawait n3 leader within 1s\n"
+        'await n1 follower within 200ms\nheal\npropose n3 "add 1" as w\n'
+        "await w ok within 200ms\nadvance 100ms\n"
+    )
+    told = story(t, text)
+    assert has_in_order(told, 'n3 writes "add 1" as w to n2: pending ~ ok, returns 1 ~ n1'), told
+
+
+def test_an_answer_does_not_join_the_arrow_to_another_node(t):
+    text = (
+        "cluster 3\noption check_quorum on\noption pre_vote on\npreset elected n1\n"
+        'cut n2 n3 -> n1\npropose n1 "add 1" as w\nawait n1 follower within 1s\n'
+        "await leader other than n1 within 2s\nheal\nadvance 200ms\n"
+    )
+    told = story(t, text)
+    assert re.search(r"committed by n3\n.* as w .*ok, returns 1", told), told
+
+
 def test_a_lost_refusal_keeps_its_reason(t):
     held = 'hold n1 -> n3\npropose n1 "add 1"\nsettle\ncrash n1\nelect n2\nrelease n1 -> n3\n'
     drawn = arrows(t, f"{LED}{held}settle\n", "--messages")

@@ -53,6 +53,8 @@ static void read_message(episode_survey *s, const trace_event *e)
     size_t *earliest = &s->copies->earliest[m->send];
     if (e->kind == SIM_EVENT_SEND)
         *earliest = s->involved[m->head.from];
+    if (e->kind == SIM_EVENT_SEND && s->messages && !episode_is_flooded(s))
+        *earliest = episode_later(*earliest, s->caused_place); /* arrows keep their order */
     const bool has_waited_for_tcp =
         e->kind == SIM_EVENT_DELIVER && trace_send_of(s->t, e)->seq < f->resumed[m->head.from];
     if (e->kind == SIM_EVENT_SEND || e->kind == SIM_EVENT_HOLD || has_waited_for_tcp)

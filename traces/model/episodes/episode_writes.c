@@ -134,6 +134,9 @@ static bool takes_outcome(const episode_survey *s, size_t place, const trace_eve
         return false;
     if (place < s->involved[episode->node] || place < s->involved[e->node_id])
         return false; /* something else has happened to either node since */
+    if (episode->kind == TRACE_EPISODE_OUTCOME && episode->message &&
+        e->node_id != episode->first->node_id)
+        return false; /* its arrow names another node and another time */
     if (place < w->answered_by[e->node_id])
         return false; /* each node's answers keep their order */
     if (episode->asked.kind == TRACE_REQUEST_READ && !episode->asked.loads &&
