@@ -90,11 +90,13 @@ def test_every_command_of_the_report_works_as_printed(t):
         commands = dict(re.findall(r"^  (show the state|open the debugger|draw it) +wavetank (.*)$", report,
                                    re.M))
         check(len(commands) == 3, report)
-        shown = t.wavetank(*shlex.split(commands["show the state"])).expect(
-            0, out=[f"Nodes after event {seq} "]).out
+        *replay, opens_at = shlex.split(commands["show the state"])
+        guilty = [] if int(opens_at) == seq else [f"The run fails later:\nE{seq} ", " ! "]
+        t.wavetank(*replay, opens_at).expect(0, out=[f"Nodes after event {opens_at} ", *guilty])
+        shown = t.wavetank(*replay, str(seq)).expect(0, out=[f"Nodes after event {seq} "]).out
         block = report[re.search("  It promises:|  The rule:", report).start():report.index("\nNodes after event")]
-        check(block in shown, shown)
-        t.wavetank(*shlex.split(commands["open the debugger"])).expect(0, out=f"event {seq} of")
+        check(block.partition("Shortest form,")[0].rstrip() in shown, block)  # only a run shrinks
+        t.wavetank(*shlex.split(commands["open the debugger"])).expect(0, out=f"event {opens_at} of")
 
 
 def test_the_diagram_tells_it(t):
