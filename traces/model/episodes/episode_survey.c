@@ -34,3 +34,11 @@ void episode_involve(episode_survey *s, size_t place, sim_set nodes)
         s->acted[id] = s->involved[id] = place;
     }
 }
+
+bool episode_asks_for_lease(const trace_event *request)
+{
+    const char *command = request->as->request.command;
+    size_t bytes;
+    const char *query = trace_read_query(command, &bytes);
+    return query != command && strstr(query + bytes, "lease") != NULL;
+}

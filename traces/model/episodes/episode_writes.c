@@ -84,14 +84,6 @@ static followed_entry *entry_of(const write_survey *w, const trace_event *append
 
 /* ---- outcomes ---- */
 
-bool episode_asks_for_lease(const trace_event *request)
-{
-    const char *command = request->as->request.command;
-    size_t bytes;
-    const char *query = trace_read_query(command, &bytes);
-    return query != command && strstr(query + bytes, "lease") != NULL;
-}
-
 /* Adds a REQUEST or an OUTCOME about the request `is`. */
 static trace_episode *add_about(episode_survey *s, trace_episode_kind kind,
                                 const trace_event *e, trace_request_kind request_kind,
