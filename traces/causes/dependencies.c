@@ -389,7 +389,9 @@ static void add_grants(const trace *t, const trace_event *fact, trace_dependenci
     if (!fact || (fact->kind != SIM_EVENT_VOTE && !is_grant(fact)))
         return;
     const trace_event *request = trace_delivery_behind(t, fact);
-    for (const trace_event *e = fact; request && e < t->events + t->events_n; e++) {
+    if (!request)
+        return;
+    for (const trace_event *e = fact; e < t->events + t->events_n; e++) {
         const trace_event *grant = e->kind == SIM_EVENT_ROLE ? trace_delivery_behind(t, e) : e;
         if (grant && is_grant(grant) &&
             trace_delivery_behind(t, trace_send_of(t, grant)) == request)

@@ -92,7 +92,8 @@ trace_breach *review_accuse(review *r, const server *s, conduct_rule rule,
     trace_breaches *out = r->out;
     out->at = sim_grow(out->at, &out->capacity, out->n + 1, sizeof *out->at);
     trace_breach *b = &out->at[out->n];
-    /* An excused breach stays beyond the end of the list, where the caller can fill it in. */
+    /* An excused or unwanted breach gets no words.  It stays beyond the end of the list, where
+     * the caller can fill it in. */
     const bool is_of_safety = is_step_rule(rule);
     const bool is_wanted =
         (is_of_safety || !r->only_safety) && trace_model_seq(r->model) >= r->judged;

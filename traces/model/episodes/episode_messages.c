@@ -662,7 +662,9 @@ static bool is_failed_write_of_load(const episode_survey *s, sim_entry_id id)
 static void note_news(const episode_survey *s, const trace_event *append)
 {
     const trace_event *delivery = trace_delivery_behind(s->t, append);
-    for (uint32_t i = 0; delivery && i < append->as->append.n; i++) {
+    if (!delivery)
+        return;
+    for (uint32_t i = 0; i < append->as->append.n; i++) {
         const sim_entry *entry = &append->as->append.entries[i];
         const sim_entry_id id = {append->as->append.index + i, entry->term};
         if (episode_is_news(entry) && !is_failed_write_of_load(s, id))
