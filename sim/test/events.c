@@ -255,11 +255,34 @@ START_TEST(a_copy_of_a_message_has_its_hash)
 }
 END_TEST
 
+static uint64_t digest_after_command(const char *text, const sim_observer *observer)
+{
+    sim *t = sim_new(
+        &(sim_config){.nodes = 2, .observers = observer, .observers_n = observer != NULL}, NULL);
+    sim_command(t, 4, text);
+    DO(sim_timeout(t, A, e));
+    const uint64_t digest = sim_digest(t);
+    sim_free(t);
+    return digest;
+}
+
+START_TEST(a_command_has_the_same_digest_without_an_observer)
+{
+    diary d = {0};
+    const sim_observer observer = diary_observer(&d);
+    const uint64_t observed = digest_after_command("timeout n1", &observer);
+    ck_assert_uint_eq(digest_after_command("timeout n1", NULL), observed);
+    ck_assert_uint_ne(digest_after_command("timeout leader", NULL), observed);
+    sim_text_free(&d.text);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("sim notes");
     TCase *tc = tcase_create("notes");
     tcase_add_test(tc, an_election_is_told_from_cause_to_effect);
+    tcase_add_test(tc, a_command_has_the_same_digest_without_an_observer);
     tcase_add_test(tc, the_deltas_add_up);
     tcase_add_test(tc, what_changes_nothing_says_why);
     tcase_add_test(tc, the_rules_can_be_read);
