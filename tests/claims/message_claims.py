@@ -503,11 +503,11 @@ def compares_rightly(c, call, voter, words):
     node, before = call.delivery["node"], call.delivery["seq"] - 1
     if words.endswith("known leader"):
         return voter.leader == words.split()[0]
-    if "had term" in words:
+    if " term " in words:
         terms = tuple(map(int, re.findall(r"\d+", words)))
         return (call.request["term"], voter.term) == terms and terms[0] < terms[1]
     named, *own = map(point, re.findall(r"\d+@\d+", words))
-    if point(call.request["prev" if "followed" in words else "last"]) != named:
+    if point(call.request["prev" if "request follow" in words else "last"]) != named:
         return False
     if not own:
         return not named[0] or c.run.has(node, named, before)
