@@ -9,31 +9,28 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The steps of one text; none if it has a mistake. */
-typedef struct passage {
-    lang_step *steps;
-    size_t n;
-} passage;
-
 struct scenario_book {
     lang_parser *parser;
     scenario_diagnostics mistakes;
-    passage head;
-    sim_key_table forms;
-    passage *passages; /* by the number of their form */
-    size_t passages_capacity;
+    scenario_form head;
+    sim_key_table numbers; /* of the forms */
+    scenario_form *forms;  /* by number */
+    size_t forms_capacity;
     size_t steps_n;
     sim_text form, line, command; /* of the latest text */
 };
 
 /* Moves the steps that were just parsed to where further parsing cannot reach them. */
-static passage take_steps(scenario_book *book)
+static scenario_form take_steps(scenario_book *book)
 {
     scenario *s = book->parser->s;
-    const passage taken = {sim_arena_take(&s->arena, (s->steps_n + 1) * sizeof *s->steps),
-                           s->steps_n};
-    if (taken.n)
+    scenario_form taken = {.steps = sim_arena_take(&s->arena, s->steps_n * sizeof *s->steps),
+                           .n = (uint32_t)s->steps_n};
+    if (taken.n) {
         memcpy(taken.steps, s->steps, taken.n * sizeof *s->steps);
+        taken.args = (lang_args *)taken.steps->args; /* only this book has them */
+        taken.text = taken.steps->text;
+    }
     free(s->steps);
     s->steps = taken.steps;
     book->steps_n += taken.n;
@@ -61,11 +58,11 @@ void scenario_book_free(scenario_book *book)
     scenario_free(book->parser->s);
     free(book->parser);
     scenario_diagnostics_free(&book->mistakes);
-    sim_key_table_free(&book->forms);
+    sim_key_table_free(&book->numbers);
     sim_text_free(&book->form);
     sim_text_free(&book->line);
     sim_text_free(&book->command);
-    free(book->passages);
+    free(book->forms);
     free(book);
 }
 
@@ -79,7 +76,7 @@ size_t scenario_book_steps_n(const scenario_book *book)
     return book->steps_n;
 }
 
-static passage parse_passage(scenario_book *book, const char *lines)
+static scenario_form parse_form(scenario_book *book, const char *lines)
 {
     scenario *s = book->parser->s;
     const uint64_t reported = book->mistakes.reported;
@@ -91,17 +88,17 @@ static passage parse_passage(scenario_book *book, const char *lines)
     return take_steps(book);
 }
 
-static uint32_t number_of_form(scenario_book *book, const char *form, size_t len,
+static scenario_form find_form(scenario_book *book, const char *key, size_t len,
                                const char *lines)
 {
-    const uint32_t known = book->forms.n;
-    const uint32_t number = sim_key_number(&book->forms, form, len);
-    if (book->forms.n > known) {
-        book->passages = sim_grow(book->passages, &book->passages_capacity, (size_t)number + 1,
-                                  sizeof *book->passages);
-        book->passages[number] = parse_passage(book, lines);
+    const uint32_t known = book->numbers.n;
+    const uint32_t number = sim_key_number(&book->numbers, key, len);
+    if (book->numbers.n > known) {
+        book->forms = sim_grow(book->forms, &book->forms_capacity, (size_t)number + 1,
+                               sizeof *book->forms);
+        book->forms[number] = parse_form(book, lines);
     }
-    return number;
+    return book->forms[number];
 }
 
 static void set_text(sim_text *text, const char *from, const char *to)
@@ -110,37 +107,68 @@ static void set_text(sim_text *text, const char *from, const char *to)
     sim_text_add(text, from, (size_t)(to - from));
 }
 
-/* The closing quote of a command that needs no lexer; else NULL. */
-static const char *end_of_plain(const char *command)
+/* The first line of a text. */
+typedef struct first_line {
+    const char *start, *end;
+    const char *command, *command_end; /* between its quotes */
+} first_line;
+
+/* False if the line has no command, or one that needs the lexer. */
+static bool find_plain_command(const char *lines, first_line *out)
 {
-    const char *at = command;
+    const char *end = strchr(lines, '\n');
+    assert(end);
+    const char *quote = memchr(lines, '"', (size_t)(end - lines));
+    if (!quote)
+        return false;
+    const char *at = quote + 1;
     while ((*at >= 'a' && *at <= 'z') || (*at >= '0' && *at <= '9') || *at == ' ')
         at++;
-    return *at == '"' ? at : NULL;
+    *out = (first_line){lines, end, quote + 1, at};
+    return *at == '"';
 }
 
-uint32_t scenario_book_read(scenario_book *book, const char *lines)
+static scenario_form with_command(scenario_book *book, scenario_form form, first_line line)
 {
-    const char *line_end = strchr(lines, '\n');
-    assert(line_end);
-    const char *quote = memchr(lines, '"', (size_t)(line_end - lines));
-    const char *end = quote ? end_of_plain(quote + 1) : NULL;
-    if (!end)
-        return number_of_form(book, lines, strlen(lines), lines);
-    set_text(&book->form, lines, quote + 1);
-    sim_text_put(&book->form, end);
-    const uint32_t number = number_of_form(book, book->form.at, book->form.len, lines);
-    const passage p = book->passages[number];
-    if (!p.n)
-        return number;
-    assert(p.steps->args->role == SCENARIO_ROLE_REQUEST);
-    set_text(&book->line, lines, line_end);
-    set_text(&book->command, quote + 1, end);
-    lang_args *args = (lang_args *)p.steps->args; /* only this book has them */
-    p.steps->text = book->line.at;
-    args->text = book->command.at;
-    args->len = book->command.len;
-    return number;
+    if (!form.n)
+        return form;
+    assert(form.args->role == SCENARIO_ROLE_REQUEST);
+    set_text(&book->line, line.start, line.end);
+    set_text(&book->command, line.command, line.command_end);
+    form.steps->text = book->line.at;
+    form.args->text = book->command.at;
+    form.args->len = book->command.len;
+    form.has_command = true;
+    return form;
+}
+
+void scenario_form_prefetch(const scenario_form *form)
+{
+    enum { CACHE_LINE_BYTES = 64 };
+    __builtin_prefetch(form->steps);
+    __builtin_prefetch(form->steps + 1);
+    __builtin_prefetch(form->text);
+    for (size_t at = 0; at < sizeof *form->args; at += CACHE_LINE_BYTES)
+        __builtin_prefetch((const char *)form->args + at);
+    __builtin_prefetch(&form->args->details);
+}
+
+scenario_form scenario_book_read(scenario_book *book, const char *lines)
+{
+    first_line line;
+    if (!find_plain_command(lines, &line))
+        return find_form(book, lines, strlen(lines), lines);
+    set_text(&book->form, lines, line.command);
+    sim_text_put(&book->form, line.command_end);
+    return with_command(book, find_form(book, book->form.at, book->form.len, lines), line);
+}
+
+scenario_form scenario_book_reread(scenario_book *book, scenario_form form, const char *lines)
+{
+    assert(form.has_command);
+    first_line line;
+    return find_plain_command(lines, &line) ? with_command(book, form, line)
+                                            : scenario_book_read(book, lines);
 }
 
 /* ---- playing ----------------------------------------------------------------------------- */
@@ -152,10 +180,10 @@ struct scenario_session {
 };
 
 /* The interpreter takes the steps of its scenario for all that there are. */
-static void open_at(scenario_book *book, passage p)
+static void open_at(scenario_book *book, scenario_form form)
 {
-    book->parser->s->steps = p.steps;
-    book->parser->s->steps_n = p.n;
+    book->parser->s->steps = form.steps;
+    book->parser->s->steps_n = form.n;
 }
 
 scenario_session *scenario_session_new(scenario_book *book, sim *t, const volatile bool *stop)
@@ -182,23 +210,23 @@ static scenario_played result_of(const scenario_outcome *out)
                              .was_skipped = out->skipped != NULL};
 }
 
-static scenario_played play(scenario_session *session, passage p)
+static scenario_played play(scenario_session *session, scenario_form form)
 {
     lang_run *r = session->run;
     scenario_outcome *out = r->out;
-    open_at(session->book, p);
+    open_at(session->book, form);
     r->refusal = NULL;
     out->result = out->ending = SCENARIO_PASSED;
     out->not_applicable = false;
     out->skipped = NULL;
     const uint64_t began = sim_seq(r->t), sections = r->started;
-    if (p.n)
-        lang_complete_writes_before(r, p.steps);
+    if (form.n)
+        lang_complete_writes_before(r, form.steps);
     size_t done = 0;
-    while (done < p.n && lang_step_run(r, &p.steps[done]))
+    while (done < form.n && lang_step_run(r, &form.steps[done]))
         done++;
     scenario_played played = result_of(out);
-    const uint64_t own_events = (r->started - sections) + p.n + played.was_skipped;
+    const uint64_t own_events = (r->started - sections) + form.n + played.was_skipped;
     played.has_moved = sim_seq(r->t) - began > own_events;
     return played;
 }
@@ -210,24 +238,9 @@ scenario_played scenario_session_begin(scenario_session *session)
     return play(session, session->book->head);
 }
 
-/* A book is larger than the processor's cache, and the interpreter would wait for each of these
- * places in turn. */
-static void prefetch(const lang_step *step)
+scenario_played scenario_session_play(scenario_session *session, scenario_form form)
 {
-    enum { CACHE_LINE_BYTES = 64 };
-    __builtin_prefetch(step->text);
-    for (size_t at = 0; at < sizeof *step->args; at += CACHE_LINE_BYTES)
-        __builtin_prefetch((const char *)step->args + at);
-    __builtin_prefetch(&step->args->details);
-}
-
-scenario_played scenario_session_play(scenario_session *session, uint32_t form)
-{
-    const passage p = session->book->passages[form];
-    if (!p.n)
-        return (scenario_played){.was_skipped = true};
-    prefetch(p.steps);
-    return play(session, p);
+    return form.n ? play(session, form) : (scenario_played){.was_skipped = true};
 }
 
 void scenario_session_end(scenario_session *session)

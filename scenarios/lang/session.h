@@ -24,9 +24,23 @@ scenario_book *scenario_book_new(const char *head, const char *const *requests);
 void scenario_book_free(scenario_book *book); /* after its sessions; NULL is fine */
 /* For its set-up and its text.  Its steps are those of the latest text that was played. */
 const scenario *scenario_book_head(const scenario_book *book);
-/* Returns the number of the text's form, which is never 0.  A text with quotes must be played
- * before the next is read. */
-uint32_t scenario_book_read(scenario_book *book, const char *lines);
+
+/* The steps of a form, which live as long as their book. */
+typedef struct scenario_form {
+    struct lang_step *steps;
+    struct lang_args *args; /* these two are those of the first step */
+    const char *text;
+    uint32_t n;       /* 0: the text has a mistake */
+    bool has_command; /* which differs between the texts of this form */
+} scenario_form;
+
+/* For a form with steps.  A book is larger than the processor's cache, and the interpreter
+ * would wait for each part of the first step in turn. */
+void scenario_form_prefetch(const scenario_form *form);
+/* A text with quotes must be played before the next is read. */
+scenario_form scenario_book_read(scenario_book *book, const char *lines);
+/* The same, but faster, for a text that differs only in its command from one of this form. */
+scenario_form scenario_book_reread(scenario_book *book, scenario_form form, const char *lines);
 size_t scenario_book_steps_n(const scenario_book *book); /* that it has parsed */
 
 typedef struct scenario_session scenario_session;
@@ -45,7 +59,7 @@ typedef struct scenario_played {
 
 /* Runs the set-up and the lines of the head. */
 scenario_played scenario_session_begin(scenario_session *session);
-scenario_played scenario_session_play(scenario_session *session, uint32_t form);
+scenario_played scenario_session_play(scenario_session *session, scenario_form form);
 /* Does what a run does after its last line. */
 void scenario_session_end(scenario_session *session);
 /* The nodes whose writes will be durable before the next command, unless that is a wait. */
