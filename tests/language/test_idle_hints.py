@@ -91,6 +91,10 @@ HINTS: dict[str, list[str]] = {
         TO_LEADER, MEANT.replace("as w", "as w2").replace("expect w", "expect w2")],
     f"cluster 3; {WRITE} as x[+; expect x refused]; never x ok within 1s": [
         "if the refusal is meant, write after it: expect x refused"],
+    f'{LED}; propose n2 "add 1" as x[+; expect x refused]; settle; expect not x ok': [
+        "if the refusal is meant, write after it: expect x refused"],
+    f'with n n1 n2; {LED}; propose $n "add 1"[+ as w; expect w refused or w pending or w ok]': [
+        TO_LEADER, f"{MEANT} or w pending or w ok"],
     f'{LED}; for n in n1 n2; propose $n "add 1"'
     "[+ as w; expect w refused or w pending or w ok]; end": [
         TO_LEADER, f"{MEANT} or w pending or w ok"],

@@ -48,6 +48,26 @@ def test_the_failure_names_the_line_that_has_skipped_a_delay(
     run(t, f"{script}; {WAIT}; expect w.latency < 1s").expect(1, out=f"{UNKNOWN}: line {line} ")
 
 
+@pytest.mark.parametrize(
+    ("skipping", "place", "followed"),
+    [
+        ("settle", "before it", f"{WAIT}; settle"),
+        ("converge", "before it", f"{WAIT}; converge"),
+        ("deliver n1 -> n2; deliver n2 -> n1", "in place of such lines", WAIT),
+        ("busy n2", "in place of such lines", WAIT),
+    ],
+)
+def test_the_hint_works(t: Case, skipping: str, place: str, followed: str) -> None:
+    check = "expect w.latency < 1s"
+    run(t, f"{LED}; {WRITE}; {skipping}; {check}").expect(1, out=f"{place}, wait with 'await w ok")
+    run(t, f"{LED}; {WRITE}; {followed}; {check}").expect(0)
+
+
+def test_no_wait_is_offered_before_a_line_that_the_request_needs(t: Case) -> None:
+    script = f"{LED}; {SLOW}; hold disk n1; {WRITE}; release disk n1; {WAIT}"
+    run(t, f"{script}; expect w.latency < 1s").expect(1, out=UNKNOWN, not_out="wait with")
+
+
 def test_it_includes_the_jump_of_a_fired_timer(t: Case) -> None:
     run(t, f"{LED}; {WRITE}; {WAIT}; expect w.latency < 20ms").expect(0)
     run(t, f"{LED}; {WRITE}; heartbeat n1; {WAIT}; expect w.latency > 20ms").expect(0)

@@ -225,18 +225,33 @@ void lang_record_time(lang_run *r, const sim_event *e)
         mark_pending_requests(r);
 }
 
+/* Where a wait for the request belongs.  NULL if the story may need the step before the answer,
+ * as it needs a `release`. */
+static const char *place_for_wait(const lang_step *step, uint32_t request)
+{
+    const sim_verb verb = sim_verb_named(step->what->name);
+    if (step->args->request == request + 1)
+        return "right after it";
+    if (verb == SIM_VERB_SETTLE || verb == SIM_VERB_CONVERGE)
+        return "before it";
+    if (verb == SIM_VERB_DELIVER || verb == SIM_VERB_BUSY || verb == SIM_VERB_SYNC)
+        return "in place of such lines"; /* after the wait, they would have nothing to do */
+    return NULL;
+}
+
 static bool fail_skipped_delay(lang_run *r, uint32_t request)
 {
     const lang_step *step = r->times[request].hurried_by;
     const char *name = r->s->names[request];
-    const bool is_own_line = step->args->request == request + 1;
+    const char *place = place_for_wait(step, request);
     (void)snprintf(r->error.text, sizeof r->error.text,
                    "the latency of %s is unknown: line %" PRIu32
                    " has skipped a delay while it was pending",
                    name, step->trace_line);
-    (void)snprintf(r->error.hint, sizeof r->error.hint,
-                   "'%s' takes no time; %s it, wait with 'await %s ok within DURATION'",
-                   step->what->name, is_own_line ? "right after" : "before", name);
+    if (place)
+        (void)snprintf(r->error.hint, sizeof r->error.hint,
+                       "'%s' takes no time; %s, wait with 'await %s ok within DURATION'",
+                       step->what->name, place, name);
     return false;
 }
 

@@ -107,11 +107,19 @@ static bool is_request_asked_for(lang_run *r, const lang_watch *w)
     return false;
 }
 
+/* As by `never w ok`, which would excuse the refusal of a node that has led. */
+static bool is_success_denied(lang_run *r, const lang_watch *w)
+{
+    lang_watch at_former_leader = *w;
+    at_former_leader.to = sim_first_nodes(sim_nodes(r->t));
+    return is_request_asked_for(r, &at_former_leader);
+}
+
 /* What lets the request succeed, with a "; " after it; or "". */
-static const char *advise(const lang_watch *w)
+static const char *advise(lang_run *r, const lang_watch *w)
 {
     const sim_request *q = &w->request;
-    if (!w->leader)
+    if (!w->leader || is_success_denied(r, w))
         return "";
     if (verb_of(w->step) == SIM_VERB_PROPOSE && is_sent_elsewhere(q) && q->node != w->leader)
         return "to ask the leader, write 'leader' in place of the node; ";
@@ -168,12 +176,12 @@ static bool may_depend_on_seed(const lang_run *r, const lang_watch *w)
     return false;
 }
 
-/* "expect w refused".  Another round of its line, or another seed, may have any other outcome.
- */
+/* "expect w refused".  Another round of its line, another seed or another combination may have
+ * any other outcome. */
 static const char *expectation(lang_run *r, const lang_watch *w, const char *outcome)
 {
     const char *name = name_for(r, w);
-    if (runs_repeatedly(r, w->step) || may_depend_on_seed(r, w))
+    if (runs_repeatedly(r, w->step) || may_depend_on_seed(r, w) || r->s->axes_n)
         return lang_format(&r->out->arena, "expect %s refused or %s pending or %s ok", name,
                            name, name);
     return lang_format(&r->out->arena, "expect %s %s", name, outcome);
@@ -192,7 +200,7 @@ static lang_miss explain_refusal(lang_run *r, const lang_watch *w)
                             : lang_format(arena, "after line %" PRIu32, w->witness->trace_line);
     return (lang_miss){sim_arena_keep(arena, &text),
                        lang_format(arena, "%sif the refusal is meant, %swrite %s: %s",
-                                   advise(w), naming(r, w), where,
+                                   advise(r, w), naming(r, w), where,
                                    expectation(r, w, "refused"))};
 }
 
