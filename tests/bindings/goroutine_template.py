@@ -1,10 +1,9 @@
 """Edits and builds the template of package goroutines."""
 
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 
 MAIN, RAFT = "mine/main.go", "mine/raft/raft.go"
 ELECTION, REPLICATION = "mine/raft/election.go", "mine/raft/replication.go"
-BUILD = ("run", "wavetank/goroutines/builder", "-ldflags=-w")
 
 
 def template(t, *edits):

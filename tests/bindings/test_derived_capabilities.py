@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import rust_projects
 from binding_checks import command, edit
-from go_projects import go
+from go_projects import BUILD, go
 from harness import ROOT
 
 pytestmark = pytest.mark.slow
@@ -128,7 +128,7 @@ def test_goroutines_need_no_flag_for_blocking_writes_but_a_word_for_answers(t):
     writes = 'if os.Getenv("STATUS") != "" { s.node.SaveVote(status.Term, "") }\n'
     edit(t, "mine/main.go", status, status + writes)
     edit(t, "mine/main.go", '\t"wavetank"\n', '\t"os"\n\t"wavetank"\n')
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    go(t, "mine", *BUILD)
     engine = t.path("mine/engine")
     assert capabilities(t, engine) >= {"blocking_writes", "storage_errors"}
     slow = WRITES.replace("propose", "disk n1 slow 30ms\npropose")

@@ -5,7 +5,7 @@ import sys
 
 import go_file_styles
 import pytest
-from go_projects import SHARED, go
+from go_projects import BUILD, SHARED, go
 from harness import Case, check
 
 pytestmark = [
@@ -13,7 +13,6 @@ pytestmark = [
     pytest.mark.skipif(sys.platform != "linux", reason="only there syncs are seen"),
 ]
 
-BUILD = ("run", "wavetank/goroutines/builder", "-ldflags=-w")
 # A semicolon ends a line.
 ALL_CRASH = """cluster 3; elect n1; propose n1 "add 1"; settle; crash n1 n2 n3; restart n1 n2 n3
     expect all last 2; elect n2; converge; expect all state "1" """

@@ -10,9 +10,9 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from goroutine_edits import ENGINE, LATE, PROGRAM_FILES, printed_at_start, racy
-from goroutine_template import BUILD, MAIN, RAFT, template
+from goroutine_template import MAIN, RAFT, template
 from lab_variants import layout, new, write
 
 pytestmark = pytest.mark.release
@@ -205,7 +205,8 @@ def test_the_builder_works_with_a_vendor_folder(t, folder):
     t.wavetank("new", "--engine", "goroutines", folder).expect(0)
     go(t, folder, "mod", "tidy")
     go(t, folder, "mod", "vendor")
-    go(t, folder, "run", ("" if folder == "mine" else "./") + BUILD[1], "-ldflags=-w")
+    builder = ("" if folder == "mine" else "./") + "wavetank/goroutines/builder"
+    go(t, folder, "run", builder, "-ldflags=-w")
     t.wavetank("run", "--engine", f"{folder}/engine", f"{folder}/first.scenario").expect(0)
 
 

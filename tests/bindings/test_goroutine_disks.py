@@ -5,7 +5,7 @@ import sys
 
 import pytest
 from each_once import each_once
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from harness import ROOT, Case
 from planted_goroutines import DISKS, HELPERS, PROTOCOL_BUGS, edits_of
 
@@ -24,7 +24,7 @@ def engines(tmp_path_factory):
         t.write(f"{build}/raft/planted.go", HELPERS)
         for file, old, new in edits_of(build):
             replace(t, f"{build}/{file}", old, new)
-        go(t, build, "run", "wavetank/goroutines/builder", "-ldflags=-w")
+        go(t, build, *BUILD)
     return {disk: t.path(f"{build}/engine") for disk, build in DISKS.items()}
 
 

@@ -1,7 +1,7 @@
 """Unusual but correct libraries on the package goroutines.  $HABIT chooses one."""
 
 import pytest
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from harness import Case
 
 MAIN, RAFT, REPLICATION = "mine/main.go", "mine/raft/raft.go", "mine/raft/replication.go"
@@ -116,7 +116,7 @@ def engine(tmp_path_factory):
     t.write("mine/raft/habits.go", HABITS)
     for edit in EDITS:
         replace(t, *edit)
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    go(t, "mine", *BUILD)
     return t.path("mine/engine")
 
 

@@ -7,9 +7,9 @@ import re
 from pathlib import Path
 
 import pytest
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from goroutine_edits import ENGINE, RACE
-from goroutine_template import BUILD, ELECTION, MAIN, RAFT, REPLICATION, engine, template
+from goroutine_template import ELECTION, MAIN, RAFT, REPLICATION, engine, template
 
 pytestmark = pytest.mark.release
 

@@ -8,8 +8,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from go_projects import SHARED, go, replace
-from goroutine_template import BUILD, ELECTION, MAIN, RAFT, REPLICATION, engine, template
+from go_projects import BUILD, SHARED, go, replace
+from goroutine_template import ELECTION, MAIN, RAFT, REPLICATION, engine, template
 from lab_variants import FIRST, layout, new, write
 
 pytestmark = pytest.mark.release

@@ -2,7 +2,7 @@
 
 import pytest
 import write_habits
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from harness import Case, check
 
 pytestmark = pytest.mark.slow
@@ -106,7 +106,7 @@ def engine(tmp_path_factory):
         t.write(f"mine/{name}", text)
     for name, old, new in write_habits.EDITS:
         replace(t, f"mine/{name}", old, new)
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    go(t, "mine", *BUILD)
     return t.path("mine/engine")
 
 

@@ -7,7 +7,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from goroutine_edits import ENGINE, LATE, PROGRAM_FILES, printed_at_start, racy
 from harness import ROOT
 
@@ -103,7 +103,7 @@ def test_the_builder_keeps_the_program_and_its_race(t):
         t.write(f"mine/{name}", text)
     shutil.move(t.path(library), t.path("mine/raft/node.go"))
     go(t, "mine", "mod", "vendor")
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w", GOFLAGS="-tags=fast")
+    go(t, "mine", *BUILD, GOFLAGS="-tags=fast")
     assert {"kinds 2", "fast"} <= {*printed_at_start(t, ENGINE)}
     t.wavetank("run", "--engine", ENGINE, t.scenario("late.scenario", LATE)).expect(
         1, out=["Log Matching", "stopped at node.go:"])

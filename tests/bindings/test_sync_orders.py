@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 import pytest
-from go_projects import go
+from go_projects import BUILD, go
 from harness import ROOT, Case
 from order_stores import GO_STORE, RUST_EDITS, RUST_STORE
 
@@ -24,7 +24,7 @@ def build_go(t):
     t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
     shutil.copy(f"{ROOT}/docs/examples/own_files/main.go", t.path("mine"))
     t.write("mine/raft/files.go", GO_STORE)
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    go(t, "mine", *BUILD)
     return t.path("mine/engine")
 
 

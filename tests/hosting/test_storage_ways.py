@@ -5,7 +5,7 @@ import sys
 
 import pytest
 from each_once import each_once
-from go_projects import go
+from go_projects import BUILD, go
 from harness import PROGRAM, ROOT, Case, built
 from storage_ways import GO_STORE, RIGHT, UNSEEN, WRONG, variables
 
@@ -27,7 +27,7 @@ def go_engine(tmp_path_factory):
     t.wavetank("new", "--engine", "goroutines", "mine").expect(0)
     shutil.copy(f"{ROOT}/docs/examples/own_files/main.go", t.path("mine"))
     t.write("mine/raft/files.go", GO_STORE)
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    go(t, "mine", *BUILD)
     return t.path("mine/engine")
 
 

@@ -1,6 +1,6 @@
 """Builds the template on the package goroutines, with faults in its timers."""
 
-from go_projects import go, replace
+from go_projects import BUILD, go, replace
 from harness import Case
 
 MAIN, RAFT, REPLICATION = "mine/main.go", "mine/raft/raft.go", "mine/raft/replication.go"
@@ -41,5 +41,5 @@ def faulty_template(t: Case) -> str:
     follows = follows.replace("r.resetTimer()\n", FOLLOWS, 1)
     t.write(REPLICATION, f"{before}func (r *Raft) follows{follows}")
     replace(t, REPLICATION, 'import "slices"', 'import ("slices"; "time")')
-    go(t, "mine", "run", "wavetank/goroutines/builder", "-ldflags=-w")
+    go(t, "mine", *BUILD)
     return "mine/engine"

@@ -8,6 +8,8 @@ import pytest
 from harness import PROGRAM, ROOT, check
 
 BINDING = Path(ROOT, "sim/engines/sdk/go")
+# With -trimpath, Go compiles the builder once for the folders of all cases.
+BUILD = ("run", "-trimpath", "wavetank/goroutines/builder", "-ldflags=-w")
 SHARED = ["-tags", "wavetank_library", "-buildmode=c-shared"]
 
 
