@@ -121,7 +121,8 @@ def test_a_clean_shutdown_completes_the_last_answer(t):
 @pytest.mark.long
 def test_fuzz_finds_the_bug_of_a_clean_shutdown(t):
     findings = fuzz(t, "shutdown_clears_term", "1..24")
-    check(findings and all("shutdown n" in f or " with elec" in f for f in findings), findings)
+    # The restart of a running node shuts it down first.
+    check(findings and all("restart n" in f and "crash n" not in f for f in findings), findings)
 
 
 @pytest.mark.slow

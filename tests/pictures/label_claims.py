@@ -109,6 +109,14 @@ def refusal_claims(run, words, sends):
             yield "who refused", run.servers(found[1]), senders
 
 
+def lost_refusal_claims(run, words, sends):
+    """Its reason stands in parentheses."""
+    if found := words.take(r"\((?!from )(.+?)\)"):
+        reason = Words(found[1])
+        yield from refusal_claims(run, reason, sends)
+        yield "no other reason", reason.rest.strip(), ""
+
+
 def field_claims(words, sends):
     if found := words.take(rf"match ({RANGES})"):
         yield "match", numbers(found[1]), {e["match"] for e in sends} - {0}
@@ -153,6 +161,7 @@ def message_claims(run, words, ends):
     if lost:
         reasons = {DROPS.get(e["reason"], e["reason"]) for e in ends}
         yield "reason of a loss", [words.take_text(reason) for reason in reasons], [True]
+        yield from lost_refusal_claims(run, words, sends)
     else:
         yield from field_claims(words, sends)
         if "scripted" in ends[0]:
@@ -268,7 +277,7 @@ def node_claims(run, text, events):
 
 def in_flight_claims(run, text, events):
     """A moment's second label is about its messages that end in no event of the section."""
-    found = re.fullmatch(rf"(.+?) → ({run.names}) (in flight|paused|held)( .*)?", text)
+    found = re.fullmatch(rf"(.+?)( \(.+\))? → ({run.names}) (in flight|paused|held)( .*)?", text)
     waiting = [
         e
         for e in of_kind(events, "send")
@@ -277,7 +286,9 @@ def in_flight_claims(run, text, events):
     names = {"snapshot reply" if message_name(e) == "has" else message_name(e) for e in waiting}
     yield "in flight", bool(found) and found[1] in names, True
     if found:
-        yield "receivers in flight", run.servers(found[2]) - {e["to"] for e in waiting}, set()
+        yield "receivers in flight", run.servers(found[3]) - {e["to"] for e in waiting}, set()
+        refusals = [e for e in waiting if message_name(e) == found[1]]
+        yield from lost_refusal_claims(run, Words(found[2] or ""), refusals)
 
 
 # ---- the margin, passed expectations, and the heading ----

@@ -155,7 +155,8 @@ class Messages:
         omitted = {e["section"] for e in self.events if e.get("role") == "prepare"}
         for seq, at in self.told.items():
             send = self.sends[self.events[seq - 1]["id"]]
-            if send["type"] == "ReadIndexReply":  # an acknowledgment causes it
+            # An acknowledgment causes it.
+            if send["type"] == "ReadIndexReply" and send["section"] not in omitted:
                 asked = self.ends["ReadIndex", send["to"], send["from"]]
                 is_drawn = any(self.told.get(e["seq"], at) < at for e in asked)
                 self.require("a reply has its request", is_drawn, rows[at])
@@ -202,14 +203,16 @@ class Messages:
 
     def check_reaction(self, e, reaction, text):
         deeds = re.fullmatch(rf"{re.escape(e['to'])} ([^:]*)(:.*)?", reaction)
-        if not deeds or not re.match("votes|commits|follows|refuses(?! it)", deeds[1]):
+        if not deeds or not re.match("votes|forgets|commits|follows|refuses(?! it)", deeds[1]):
             return
         done = set()
         for x in self.events[e["seq"] :]:
             if x.get("node") != e["to"] or self.delivery_behind(x) is not e:
                 continue
             done |= {
-                "vote": {f"votes for {x.get('candidate')}", "campaigns"},
+                "vote": {f"votes for {x['candidate']}", "campaigns"}
+                if x.get("candidate")
+                else {"forgets its vote"},
                 "commit": {f"commits {x.get('to')}"},
                 "role": {f"follows {e['from']}"} if x.get("to") == "follower" else set(),
                 "send": {"refuses"} if "no" in map(x.get, ("ok", "granted", "done")) else set(),

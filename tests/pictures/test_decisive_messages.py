@@ -244,6 +244,12 @@ def test_a_lost_refusal_keeps_its_reason(t):
     assert "n3 --x n1 : refused (stale term), lost: node is down" in drawn
 
 
+def test_a_vote_that_is_cleared_is_no_vote_for_anybody(t):
+    behind = 'isolate n3\npropose n1 "add 1"\nsettle\nsnapshot n1\nheal\nheartbeat n1\nsettle\n'
+    told = story(t, f"cluster 3\nbug snapshot_clears_vote\nelect n1\n{behind}{ROUTINE}")
+    assert "n3 forgets its vote" in told, told
+
+
 def test_a_retry_says_so(t):
     first = 'request alice "add 5" to n1 as w\ndrop n1 -> alice\nsettle\n'
     drawn = arrows(t, f"{LED}{first}retry w to n1\nsettle\n", "--messages")

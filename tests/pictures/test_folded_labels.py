@@ -17,7 +17,7 @@ from random_scenarios import with_writes
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("LABEL_SEEDS", "1..25").split(".."))
 # Seeds with a rare kind of label.
-ONCE_FALSE = (115, 233, 404, 538, 742, 972, 1088, 1103, 1282, 1483, 1639, 1655, 1710, 1992)
+ONCE_FALSE = (115, 233, 404, 538, 742, 972, 1005, 1088, 1103, 1282, 1483, 1639, 1655, 1710, 1992)
 EXAMPLES = Path(__file__).parent / "examples"
 
 

@@ -171,6 +171,10 @@ static void say_dot(const teller *w)
 /* What the event says about the receiver of a message, or NULL. */
 static const char *deed_of(const teller *w, const trace_event *delivery, const trace_event *e)
 {
+    if (e->kind == SIM_EVENT_VOTE && !e->as->vote.candidate)
+        return "forgets its vote";
+    if (e->kind == SIM_EVENT_VOTE && e->as->vote.leads) /* the engine stores its leader there */
+        return NULL;
     if (e->kind == SIM_EVENT_VOTE && e->as->vote.candidate != e->node_id)
         return JOIN(w, "votes for ", w->s->t->names[e->as->vote.candidate]);
     if (e->kind == SIM_EVENT_VOTE)

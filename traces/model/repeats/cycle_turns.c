@@ -83,7 +83,8 @@ static void end_turn(finder *f, turn_reader *r)
     const uint64_t answers = now->to_clients + now->to_servers;
     if (now->is_new || now->kind != r->repeats.kind)
         end_repeats(f, r, now->first->seq);
-    if (!now->is_new && now->has_work) {
+    /* A turn that only ends a step of the example is a part of that example. */
+    if (!now->is_new && now->has_work && (now->steps || r->repeats.rounds.count)) {
         r->repeats.kind = now->kind;
         if (now->steps && answers != r->previous_answers)
             r->repeats.answers_differ = true;
