@@ -122,7 +122,8 @@ def test_each_mode_uses_the_library_in_its_way(t, engine):
             expect sent n1 -> n3 InstallSnapshot 1 times; advance 150ms
             expect sent n1 -> n3 InstallSnapshot 2 times""",
         "quotas": """
-            cluster 3; option modes "quotas"; preset elected n1; repeat 12; propose n1 "add 1"; end
+            cluster 3; option modes "quotas"; preset elected n1
+            repeat 12; propose n1 "add 1" as w; expect w pending or w refused log_full; end
             propose n1 "add 1" as late; expect late refused log_full; settle
             propose n1 "add 1" as next; settle; expect next ok""",
         "forwarding": """

@@ -16,12 +16,13 @@ LIBRARIES = {
 }
 
 
-def check_runs(seeds, *engine):
+def check_runs(seeds, *engine, share=0.9):
+    """A run that the search plays twice cannot be compared."""
     command = [built("tests/runs_and_texts"), str(seeds), *engine]
     printed = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     *differences, total = printed.splitlines()
     assert not differences
-    assert int(total.removesuffix(" runs")) >= 0.9 * seeds
+    assert int(total.removesuffix(" runs")) >= share * seeds
 
 
 @pytest.mark.parametrize("seeds", [40, pytest.param(2000, marks=pytest.mark.slow)])
@@ -33,4 +34,5 @@ def test_on_the_built_in_raft(seeds):
 @pytest.mark.parametrize("name", LIBRARIES)
 def test_on_a_library(name):
     path = built_engine(name, LIBRARIES[name])
-    check_runs(100, f"java @{path}" if name == "microraft" else path)
+    share = 0.7 if name == "openraft" else 0.9  # it is played again without unsupported requests
+    check_runs(100, f"java @{path}" if name == "microraft" else path, share=share)
