@@ -172,7 +172,8 @@ void run_judgment_merge(run_judgment *all, const run_judgment *part)
     }
     if (part->passed)
         merge_caveats(all, part);
-    all->ending = part->ending > all->ending ? part->ending : all->ending;
+    if (part->ending > all->ending)
+        all->ending = part->ending;
     all->course = part->course > all->course ? part->course : all->course;
     all->violated |= part->violated;
     all->violated_as_expected |= part->violated_as_expected;

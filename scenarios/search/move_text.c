@@ -107,6 +107,7 @@ static void write_value(char placeholder, const search_move *m, const sim_config
         sim_text_put(out, " -> ");
         write_node(config, m->other, out);
         if (m->type) {
+            assert(config->engine);
             sim_text_char(out, ' ');
             sim_text_put(out, sim_message_word(config->engine, m->type - 1U));
         }

@@ -444,7 +444,7 @@ static const search_symptom *change_symptom(const sim *t, const search_wait *wai
         return &no_change;
     /* Only for `reconfigure` is it unknown whether the request changes anything. */
     const char *answer = request_of(t, wait).answer;
-    return wait->probe.verb == MOVE_PROBE_RECONFIGURE && strcmp(answer, "already_member") == 0
+    return wait->probe.verb == MOVE_PROBE_RECONFIGURE && sim_equals(answer, "already_member")
                ? NULL
                : &refused_change;
 }

@@ -51,6 +51,16 @@ def test_two_trees_give_the_manual_of_one_command(t):
         assert all(f"raft/{x}>" in t.read(f"manual/raft/{name}.rst") for x in ("pay/a", "put/c"))
 
 
+@pytest.mark.parametrize("words", [":doc:`<y>`", ":doc:`x", ":doc:`x <y>`", ".. image:: z.svg"])
+def test_markup_in_a_scenarios_texts_is_neither_link_nor_picture(t, words):
+    t.write("manual/wavetank.map", "* raft\n")
+    t.write("bank/a.scenario", script(f"A {words} b").replace('"One"', f'"{words}"'))
+    docs(t, "bank").expect(0)
+    page = t.read("manual/raft/bank/a.rst")
+    assert f":alt: {words}\n" in page
+    assert f"About A {words} b." in page.replace("\\", "")
+
+
 def test_a_page_goes_only_with_its_own_scenario(t):
     two_trees(t)
     before = files(t)

@@ -184,7 +184,7 @@ def test_the_reruns_of_a_library_are_a_few_runs_or_few_events(t: Case, seconds: 
 @pytest.mark.long
 def test_the_budget_of_the_command_does_not_depend_on_the_jobs(t: Case) -> None:
     faults = "".join(f"skew n2 +{i}us\n" for i in range(1, 33))
-    for i in range(70):
+    for i in range(100):
         t.write(f"all/{i:02}.scenario", f"cluster 3\n{faults}crash n2\nexpect n2 up\n")
     outs = []
     for jobs in "1", "7":

@@ -5,6 +5,7 @@
 
 #include "traces/picture/summary.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 enum { LABEL_COLUMNS = 40 }; /* of a story's arrow between neighbors */
@@ -23,6 +24,7 @@ static column_span span_of(const excerpt *s, sim_set nodes)
             span.last = i;
         }
     }
+    assert(span.first >= 0);
     return span;
 }
 
@@ -52,6 +54,7 @@ static void add_arrow(builder *b, const summary_row *row, int32_t hub, int32_t e
 /* "to n1 n2", for the peers from the hub's column to `end`. */
 static void put_peers(builder *b, const summary_row *row, int32_t hub, int32_t end)
 {
+    assert(hub >= 0 && end >= 0);
     sim_set peers = 0;
     for (int32_t i = length_min(hub, end); i <= length_max(hub, end); i++)
         peers |= b->s->columns[i].nodes & row->arrows.peers;

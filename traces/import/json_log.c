@@ -3,6 +3,7 @@
 
 #include "sim/base/json.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <string.h>
 
@@ -248,6 +249,7 @@ bool json_log_flatten(log_span object, const char *server_field, sim_arena *aren
     sim_text_put(out, found[MESSAGE]);
     const char *separator = record->has_message ? ": " : "";
     for (const sim_json *value = root->first; value && !logger; value = value->next) {
+        assert(value->text);
         const bool is_written =
             *value->text && (value->text == found[MESSAGE] || value->text == found[MODULE] ||
                              value->text == found[TIME]);

@@ -368,6 +368,8 @@ parting_step parting_why_missing(parting_comparison *c, int owner, const trace_e
         const trace_event *input = i && effect->kind == SIM_EVENT_TIMER
                                        ? trace_event_numbered(w.own->t, effect->cause)
                                        : input_behind(&w, effect);
+        if (!input)
+            break;
         const counterparts others = find_counterparts(&w, input);
         if (effect->kind == SIM_EVENT_SEND && is_also_sent(&w, effect, &others))
             break; /* it was lost or is late */

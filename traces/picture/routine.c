@@ -14,6 +14,8 @@
 #include "traces/model/event_times.h"
 #include "traces/model/transit.h"
 
+#include <assert.h>
+
 enum {
     FOLDED_FROM = 5,      /* requests of a run; fewer are all drawn */
     SHORT_RANGE_MAX = 50, /* requests of a range of events that are all drawn */
@@ -206,6 +208,7 @@ static load_part part_of(const excerpt *s, const moment *m)
 /* Shows how a node gets missed entries, with the refusal that has made the leader send them. */
 static void show_catch_up(const excerpt *s, moment *m)
 {
+    assert(m->received);
     moment *sender = m->received->from;
     routine_show_exchange(s, m, LOAD_KEPT);
     if (sender && sender->received && message_is_refusal(sender->received->send))

@@ -11,6 +11,8 @@
 #include "traces/model/paths.h"
 #include "traces/model/requests/attempts.h"
 
+#include <assert.h>
+
 enum {
     OUTAGES_MAX = 3, /* of a client in one stage; of the others, only the longest is drawn */
     CHOSEN_TURNS_MAX = 3, /* the first requests of an outage, if only its load is drawn */
@@ -318,6 +320,7 @@ bool routine_hides_outage(const excerpt *s, const trace_outage *o)
 /* Shows its first request, its longest one, and the success that ends it. */
 static void show_outage(const excerpt *s, const trace_outage *o)
 {
+    assert(o->client->turns || !o->gap->turns_n);
     const sim_turn *first = o->gap->turns_n ? &o->client->turns[o->gap->first_turn] : NULL;
     const sim_turn *ending = trace_ending_turn(o);
     if (first)

@@ -2,6 +2,7 @@
 #include "traces/text/proof_words.h"
 #include "sim/base/input.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -70,6 +71,7 @@ void trace_put_proof(const trace_proof *proof, sim_text *out)
 static void quote_line(const trace *t, uint32_t number, sim_text *out)
 {
     const char *at = t->header.source[0].text;
+    assert(at);
     at += sim_byte_order_mark_len(at);
     for (uint32_t line = 1; line < number && strchr(at, '\n'); line++)
         at = strchr(at, '\n') + 1;

@@ -227,7 +227,7 @@ sim_id wait_best_informed(const inquiry *q)
     const sim_id best = most_up_to_date(q, informed);
     const sim_id running = most_up_to_date(q, informed & q->running);
     const bool can_elect =
-        running && !q->t->foreign && sim_has(wait_voters(q, running), running) &&
+        running > 0 && !q->t->foreign && sim_has(wait_voters(q, running), running) &&
         !trace_lacking_quorum(&q->servers[running].members, q->running, /*half_suffices=*/false)
              .voters;
     return can_elect && wait_voters(q, running) != wait_voters(q, best) ? running : best;

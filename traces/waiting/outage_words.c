@@ -10,6 +10,7 @@
 #include "traces/model/scripted_steps.h"
 #include "traces/model/typed_fields.h"
 
+#include <assert.h>
 #include <inttypes.h>
 
 enum { GROUPS_MAX = 16, NAMES_MAX = 5, REASON_BYTES_MAX = 60, LATE_SHARE = 4 };
@@ -57,6 +58,7 @@ static uint32_t line_of(const causes *all, const cause *c)
 /* The same fault of several nodes in one line is one cause. */
 static void add_cause(causes *all, cause c)
 {
+    assert(all->n <= CAUSES_MAX);
     uint32_t i = 0;
     while (i < all->n && (strcmp(all->at[i].noun, c.noun) != 0 ||
                           line_of(all, &all->at[i]) != line_of(all, &c)))

@@ -239,6 +239,7 @@ const char *wait_moment(inquiry *q, const trace_event *e)
 
 const char *wait_places(inquiry *q)
 {
+    assert(q->draft.events_n);
     trace_waiting_line lines = {0};
     for (uint32_t i = 0; i < q->draft.events_n; i++)
         add_number(lines.shown, &lines.shown_n,
@@ -302,7 +303,7 @@ static void append(char line[TRACE_WAITING_TEXT_BYTES], const char *text)
         bool printable;
         uint64_t us;
         size_t bytes = sim_text_next(text, rest, &printable);
-        if (*text == *WAIT_AND) {
+        if (*text == *WAIT_AND) { /* NOLINT(clang-analyzer-security.ArrayBound) */
             append(line, "; ");
             append(line, text + 1);
             return;

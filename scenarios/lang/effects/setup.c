@@ -4,6 +4,7 @@
 #include "scenarios/lang/effects/effects.h"
 #include "sim/disk_kind.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <string.h>
 
@@ -96,6 +97,7 @@ static void review_terms(lang_run *r)
         const uint64_t term = sim_view_of(r->t, p->node)->term;
         if (!p->term || term <= p->term)
             continue;
+        assert(p->node);
         const char *node = lang_name(r, p->node);
         sim_arena *arena = sim_memory(r->t);
         lang_note_wrong_line(

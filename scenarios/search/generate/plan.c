@@ -19,6 +19,7 @@
 #include "sim/disk_kind.h"
 #include "sim/outstanding.h"
 
+#include <assert.h>
 #include <string.h>
 
 /* ---- requirements ------------------------------------------------------------------------ */
@@ -286,6 +287,7 @@ static void play_tactics(search_generator *g, bool timed, bool has_modes)
     /* In half of the runs, a random move precedes 2, 4, 8 or 16 of 64 steps (steps.h). */
     g->noise = search_one_in(g, 2) ? 0 : 2U << search_below(g, 4);
     repertoire tactics = draw_repertoire(g, timed, has_modes);
+    assert(tactics.n && tactics.n <= COUNT(tactics.at));
     g->splits_voters = search_plan_has(g, PHASE_CHANGES_WITHOUT_OVERLAP);
     g->follows_repairs = search_plan_has(g, PHASE_LEAD_AFTER_REPAIR);
     if (g->follows_repairs && search_one_in(g, 2)) /* this tactic leaves a log to repair */

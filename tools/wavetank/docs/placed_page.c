@@ -3,9 +3,11 @@
 #include "tools/wavetank/docs/pages.h"
 #include "tools/wavetank/docs/rst.h"
 
+#include <assert.h>
 #include <string.h>
 
 #define IMAGE ".. image:: "
+#define ALT   ":alt: "
 #define LINK  ":doc:`"
 
 /* Links and pictures are written from a page to the top and down again. */
@@ -53,6 +55,7 @@ static const char *put_link(placed_page *page, const char *link, const char *to,
     }
     const size_t len = strcspn(at, ">");
     rst_path_read(&target, at + 1, len - 1);
+    assert(text.at);
     text.at[--text.len] = '\0'; /* the blank before < */
     if (find(self, from_top(target.at), &place)) {
         rst_link(&page->text, to, place.at, text.at);
@@ -66,12 +69,27 @@ static const char *put_link(placed_page *page, const char *link, const char *to,
     return at + len + strlen(">`");
 }
 
+/* Only a picture's directive and its options start a line, or a cell, in this way.  Elsewhere
+ * the same words are a scenario's own. */
+static bool starts_line_with(const char *source, const char *at, const char *markup)
+{
+    if (!sim_starts_with(at, markup))
+        return false;
+    while (at > source && strchr(" *-", at[-1]))
+        at--;
+    return at == source || at[-1] == '\n';
+}
+
 placed_page placed_page_make(const char *source, const char *to, placed_page_finder *find,
                              const void *self)
 {
     placed_page page = {.text = sim_text_of("")};
     for (const char *at = source; *at && !sim_starts_with(at, PAGES_NAVIGATION);) {
-        if (sim_starts_with(at, IMAGE)) {
+        if (starts_line_with(source, at, ALT)) { /* its text is not escaped */
+            const size_t line = strcspn(at, "\n");
+            sim_text_add(&page.text, at, line);
+            at += line;
+        } else if (starts_line_with(source, at, IMAGE)) {
             const size_t line = strcspn(at, "\n");
             put_picture(&page, at + strlen(IMAGE), line - strlen(IMAGE));
             at += line;

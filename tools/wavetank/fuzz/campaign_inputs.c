@@ -134,6 +134,7 @@ static int read_flat(const char *path, bool optional, flatten_fn *flatten, sim_t
 /* Runs the text in a process of its own.  `path` is for messages. */
 static int judge(const campaign *c, const char *path, const char *text, search_verdict *verdict)
 {
+    *verdict = (search_verdict){0};
     cmd_catch_interrupt();
     pool_describe_calls("running", path);
     if (!cmd_interrupted)

@@ -49,7 +49,7 @@ static void put_common_words(const char *words, const char *others, sim_text *ou
 {
     const size_t start = out->len;
     sim_text_put(out, "");
-    for (size_t len; (len = strcspn(words, " ")); words += len + (words[len] == ' '))
+    for (size_t len; (len = strcspn(words, " ")); words += len + strspn(words + len, " "))
         if (sim_has_word(others, words, len))
             sim_text_format(out, "%s%.*s", out->len > start ? " " : "", (int)len, words);
 }

@@ -4,6 +4,8 @@
 #include "sim/base/input.h"
 #include "tools/wavetank/replay/screen/panes.h"
 
+#include <assert.h>
+
 typedef struct script {
     const char **lines; /* from 1 */
     uint32_t n;
@@ -14,6 +16,7 @@ typedef struct script {
 static script split(view *v)
 {
     const char *text = v->d->trace->header.source[0].text;
+    assert(text);
     text += sim_byte_order_mark_len(text);
     script s = {.n = 1};
     for (const char *at = text; (at = strchr(at, '\n')); at++)
