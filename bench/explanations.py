@@ -2,6 +2,8 @@
 """Tests the causes in reports and pictures against reruns, and fails if a target is missed.
 
 Pale lines: each line that a picture draws pale is deleted, and the run must fail as before.
+Faults that a proof has cleared are needless only together.  So it is also enough if the run breaks
+the same rule without all of its pale lines, while it skips the lines that are then impossible.
 Guilty steps: a run is repeated without its planted bug. The step in which the two traces first
 differ must be among the causes in the report and in :why.
 
@@ -107,9 +109,18 @@ def drawn_groups(folder: Path, name: str) -> Iterator[ET.Element]:
             yield from ET.parse(path).iter("{http://www.w3.org/2000/svg}g")
 
 
+def without(text: str, numbers: set[int]) -> str:
+    return "\n".join("" if n in numbers else line for n, line in enumerate(text.split("\n"), 1))
+
+
+def rule_of(trace: list[Event]) -> str | None:
+    return next((event["rule"] for event in trace if event.get("kind") == "violation"), None)
+
+
 def score_pale(folder: Path, texts: dict[str, str], options: list[str], score: Score) -> None:
     variants: dict[str, str] = {}
     failures: dict[str, object] = {}
+    without_all: dict[str, str] = {}
     for name, text in texts.items():
         groups = list(drawn_groups(folder, name))
         pale = [g for g in groups if g.get("class") == "pale"]
@@ -118,20 +129,29 @@ def score_pale(folder: Path, texts: dict[str, str], options: list[str], score: S
         score.counts["arrows"] += sum("data-id" in g.attrib for g in groups)
         score.counts["pale arrows"] += sum("data-id" in g.attrib for g in pale)
         commands = {e["line"] for e in trace if e.get("kind") == "command"}
-        for line in sorted({int(g.attrib["data-line"]) for g in pale if "data-line" in g.attrib}):
-            lines = text.split("\n")
-            lines[line - 1] = ""
-            variants[f"{name}-{line}"] = "\n".join(lines)
+        pale_lines = {int(g.attrib["data-line"]) for g in pale if "data-line" in g.attrib}
+        if pale_lines and rule_of(trace):
+            strict = re.sub(r"(?m)^tolerant$", "", without(text, pale_lines))
+            without_all[name] = re.sub(r"(?m)^cluster .*", r"\g<0>\ntolerant", strict)
+        for line in sorted(pale_lines):
+            variants[f"{name}-{line}"] = without(text, {line})
             failures[f"{name}-{line}"] = failure_of(trace)
             score.counts["pale commands"] += line in commands
     run_all(folder / "without_line", variants, options)
+    run_all(folder / "without_all", without_all, options)
+    cleared = {
+        name
+        for name in without_all
+        if rule_of(read_trace(folder / "without_all", name)) == rule_of(read_trace(folder, name))
+    }
     broken = set()
     for variant, failure in failures.items():
         score.counts["pale lines"] += 1
-        if failure_of(read_trace(folder / "without_line", variant)) == failure:
+        name = variant.rsplit("-", 1)[0]
+        if name in cleared or failure_of(read_trace(folder / "without_line", variant)) == failure:
             score.counts["needless lines"] += 1
         else:
-            broken.add(variant.rsplit("-", 1)[0])
+            broken.add(name)
             score.misses.append(f"a pale line is necessary: {variant} {' '.join(options)}")
     score.counts["sound runs"] += len(texts) - len(broken)
 
@@ -194,6 +214,7 @@ def read_scenario(path: Path) -> str:
     """The text, so that it runs in any folder and stops at its violation without a planted bug."""
     text = path.read_text(encoding="utf-8")
     text = re.sub(r"^ *(bug|expect violation) .*", "", text, flags=re.MULTILINE)
+    text = re.sub(r"^prepare ", "section ", text, flags=re.MULTILINE)  # so each line is drawn
     return re.sub(r'^include "', f'include "{path.parent}/', text, flags=re.MULTILINE)
 
 

@@ -702,7 +702,7 @@ CIRCUMSTANCES = {
     ),
     r" accepting loss": lambda _, e: "accepts_loss" in e,
     r" (?:and|with) "
-    r"([a-z]+_?[a-z_]*(?<!\ba)(?<!\ban)(?<!\bthe)(?<!held)(?<!other) .*)": lambda c, e, text: (
+    r"(?!(?:a|an|the|held|ignored|refused|other) )([a-z]+_?[a-z_]* .*)": lambda c, e, text: (
         c.run.event(e["cause"])["options"] == text
     ),
     r" by ([+−]\S+)": lambda _, e, amount: (
@@ -965,6 +965,8 @@ OPERATIONS = {
     "a campaign of": None,
     "a lost message": None,
     "a delayed message": None,
+    "ignored messages": "ignore",
+    "refused messages": "refuse",
 }
 CAUSE = "|".join([*CAUSES, *OPERATIONS])
 

@@ -10,7 +10,7 @@ SOURCES = [
     *(x for x in sorted(TRACES.glob("waiting/*.c")) if x.name not in WITHOUT_TEMPLATES),
     *(TRACES / f"picture/{x}.c" for x in ("summary", "summary_words", "summary_requests")),
 ]
-# Only stories have these, and tests/pictures/test_story.py has their cases.
+# Only stories have these, and tests/pictures has their cases.
 OF_STORIES = {
     " from here on)",
     "from now on,",
@@ -18,6 +18,11 @@ OF_STORIES = {
     "(no entries)",
     "as expected:",
     "(not applied again)",
+    " for each write)",
+    "starts a pre-vote",
+    "start a pre-vote",
+    "it fails",
+    "RequestVoteReply granted",
 }
 WITHOUT_LINE = "the script"  # stands for the line of a rule that has none
 LITERAL = r'"(?:[^"\\\n]|\\.)*"'

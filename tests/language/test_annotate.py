@@ -336,8 +336,9 @@ def test_the_annotated_catalogue_has_the_same_events(t):
     check(first == second, [n for n, text in split_files(second).items() if files[n] != text])
     for trace in Path(t.path("before/json")).rglob("*.jsonl"):
         other = Path(str(trace).replace("/before/", "/after/"))
-        same = trace.read_bytes().split(b"\n", 1)[1] == other.read_bytes().split(b"\n", 1)[1]
-        check(same, trace)
+        # The header has the text, and the checksum covers the header.
+        bodies = [x.read_bytes().split(b"\n", 1)[1] for x in (trace, other)]
+        check(len({x.split(b'"file_checksum"')[0] for x in bodies}) == 1, trace)
 
 
 def test_a_report_shows_the_lines_before_the_failure(t):

@@ -181,7 +181,6 @@ def test_the_reruns_of_a_library_are_a_few_runs_or_few_events(t: Case, seconds: 
 
 
 @pytest.mark.slow
-@pytest.mark.long
 def test_the_budget_of_the_command_does_not_depend_on_the_jobs(t: Case) -> None:
     faults = "".join(f"skew n2 +{i}us\n" for i in range(1, 33))
     for i in range(100):
@@ -232,8 +231,8 @@ def test_the_debugger_is_silent_if_the_scenario_runs_differently_now(t: Case) ->
 @pytest.mark.long
 def test_the_debugger_needs_the_engine(t: Case) -> None:
     engine = python_library(t, "mine", WAITS_FOR_ALL)
-    wanted = changes(t, ONE_IS_MISSING, *engine)
-    assert changes_in(why(t, "f", *engine)) == wanted
+    assert not changes(t, ONE_IS_MISSING, *engine)  # the report begins with where the runs part
+    assert changes_in(why(t, "f", *engine)) == ["on the built-in Raft, in place of this engine"]
     out = why(t, "f")
     assert "Why it failed" in out
     assert HEADING not in out

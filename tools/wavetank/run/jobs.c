@@ -265,7 +265,7 @@ static void announce_next(batch *b)
         return;
     if (b->tallies)
         seed_tally_judge(&b->tallies[i], &b->list->at[i], &b->results[i]);
-    if (!follows_failure(b, i))
+    if (!follows_failure(b, i) && !is_spent(b->reported_cost)) /* else it has another report */
         b->announce(b->self, i, &b->results[i]);
     run_result_free(&b->results[i]);
 }
