@@ -17,6 +17,7 @@ struct scenario_book {
     scenario_form *forms;  /* by number */
     size_t forms_capacity;
     size_t steps_n;
+    sim_arena head_memory; /* empty until the parser gets that of another book */
     sim_text form, line, command; /* of the latest text */
 };
 
@@ -56,6 +57,7 @@ void scenario_book_free(scenario_book *book)
         return;
     book->parser->s->steps = NULL; /* they are in the arena */
     scenario_free(book->parser->s);
+    sim_arena_free(&book->head_memory);
     free(book->parser);
     scenario_diagnostics_free(&book->mistakes);
     sim_key_table_free(&book->numbers);
@@ -64,6 +66,23 @@ void scenario_book_free(scenario_book *book)
     sim_text_free(&book->command);
     free(book->forms);
     free(book);
+}
+
+void scenario_book_take_over(scenario_book *book, scenario_book *full)
+{
+    enum { FULL_BYTES = 7 << 19 }; /* about that of a search */
+    assert(!book->numbers.n && !book->head_memory.head);
+    sim_arena memory = full->parser->s->arena;
+    const bool has_one_block = full->head_memory.head != NULL;
+    full->parser->s->arena = (sim_arena){0};
+    scenario_book_free(full);
+    if (!has_one_block) { /* a cleared arena keeps only its largest block */
+        sim_arena_free(&memory);
+        (void)sim_arena_take(&memory, FULL_BYTES);
+    }
+    sim_arena_clear(&memory);
+    book->head_memory = book->parser->s->arena;
+    book->parser->s->arena = memory;
 }
 
 const scenario *scenario_book_head(const scenario_book *book)
