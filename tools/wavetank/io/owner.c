@@ -1,6 +1,7 @@
 /* owner.c - see owner.h. */
 #include "tools/wavetank/io/owner.h"
 #include "sim/base/digits.h"
+#include "tools/wavetank/io/last_byte.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -206,7 +207,7 @@ static const stamp_format *format_for(const char *path, const sim_text *end)
 {
     if (!end->len)
         return NULL;
-    const char *newline = memrchr(end->at, '\n', end->len - 1);
+    const char *newline = find_last_byte(end->at, '\n', end->len - 1);
     const char *last_line = newline ? newline + 1 : end->at;
     for (const stamp_format *format = formats; format->ending; format++)
         if (files_ends_in(path, format->ending) &&

@@ -1,6 +1,7 @@
 /* write.c - checks what is at a path, and replaces it atomically (see write.h). */
 #include "tools/wavetank/io/write.h"
 #include "sim/os/os.h"
+#include "tools/wavetank/io/last_byte.h"
 #include "tools/wavetank/io/unfinished.h"
 
 #include <errno.h>
@@ -376,7 +377,7 @@ static bool stream_write(void *self, const char *bytes, size_t len)
     files_stream *s = self;
     if (s->failed || !len)
         return !s->failed;
-    const char *newline = memrchr(bytes, '\n', len - 1);
+    const char *newline = find_last_byte(bytes, '\n', len - 1);
     const size_t last_line_at = newline ? (size_t)(newline - bytes) + 1 : 0;
     if (newline || (s->end.len && s->end.at[s->end.len - 1] == '\n')) {
         owner_hash_add(&s->hash, s->end.at, s->end.len);

@@ -3,6 +3,7 @@
  * It edits the JSON in place, so that all other bytes stay.  A key with its quotes cannot be
  * part of a string, where quotes are escaped. */
 #include "tools/wavetank/load/shared_trace.h"
+#include "tools/wavetank/io/last_byte.h"
 #include "tools/wavetank/io/machine_paths.h"
 #include "tools/wavetank/load/load.h"
 #include "traces/out.h"
@@ -40,19 +41,10 @@ static bool is_local(const char *path)
     return *path == '/' || sim_starts_with(path, "../") || sim_starts_with(path, "~/");
 }
 
-/* Like memrchr(), which macOS lacks. */
-static const char *find_last(const char *text, char c, size_t len)
-{
-    while (len--)
-        if (text[len] == c)
-            return text + len;
-    return NULL;
-}
-
 /* Sets `file` to the source without its line number. */
 static void take_file(string_value source, sim_text *file)
 {
-    const char *line_number = find_last(source.at, ':', source.len);
+    const char *line_number = find_last_byte(source.at, ':', source.len);
     sim_text_clear(file);
     sim_text_add(file, source.at, line_number ? (size_t)(line_number - source.at) : source.len);
 }
@@ -87,7 +79,7 @@ static const char *own_ending(const char *path, const files_list *files)
     for (size_t i = 0; i < files->n; i++)
         while (slash > path && files_ends_in(files->at[i], slash) &&
                strcmp(files->at[i], path) != 0) {
-            const char *earlier = find_last(path, '/', (size_t)(slash - path));
+            const char *earlier = find_last_byte(path, '/', (size_t)(slash - path));
             slash = earlier ? earlier : path;
         }
     return slash ? slash + 1 : path;
