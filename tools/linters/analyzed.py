@@ -1,6 +1,6 @@
 """Remembers the inputs on which the static analyzer has found nothing.
 
-The analyzer needs about half an hour for the tree, and a fix changes one file. The time of that
+The analyzer needs many minutes for the tree, and a fix changes one file. The time of that
 file would not tell what to repeat, because a changed header can add a warning to any file that
 includes it. So an input is a file with all its headers, the command, the settings and the version.
 """

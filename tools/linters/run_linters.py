@@ -39,6 +39,8 @@ OVERLAY_VET = Path(__file__).resolve().with_name("overlay_vet")
 CARGO_SETTINGS = {"RUSTFLAGS": "--cfg tokio_unstable", "CARGO_INCREMENTAL": "0",
                   "CARGO_PROFILE_DEV_DEBUG": "false"}
 NO_ANALYZER = "--checks=-clang-analyzer-*"
+# The analyzer's own limit for the paths of a function takes four times as long.
+FEWER_PATHS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=50000"]
 
 
 @dataclass
@@ -238,6 +240,8 @@ def main() -> int:
             f"--header-filter=(^|/)({headers})$" if headers else "--header-filter=^$"]
     if not args.analyze:
         tidy.append(NO_ANALYZER)
+    else:
+        tidy += [f"--extra-arg={word}" for word in FEWER_PATHS]
     counts = {"passed": 0, "failed": 0, "skipped": 0}
     printed: set[str] = set()
     with ThreadPoolExecutor(os.cpu_count()) as pool:
