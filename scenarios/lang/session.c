@@ -17,7 +17,7 @@ struct scenario_book {
     scenario_form *forms;  /* by number */
     size_t forms_capacity;
     size_t steps_n;
-    sim_arena head_memory; /* empty until the parser gets that of another book */
+    sim_arena head_memory;        /* empty until the parser gets that of another book */
     sim_text form, line, command; /* of the latest text */
 };
 
