@@ -48,7 +48,7 @@ bool bare_trace_is_routine(sim_event_kind kind, const sim_event_data *as)
 SIM_NOINLINE static void make_room(bare_trace *b, size_t bytes)
 {
     enum { ROOM_BYTES = 4000 }; /* it is used up while it is still in the processor's cache */
-    b->room_bytes = sim_max(bytes, ROOM_BYTES);
+    b->room_bytes = (size_t)sim_max(bytes, ROOM_BYTES);
     b->room = sim_arena_take(&b->t->arena, b->room_bytes);
 }
 

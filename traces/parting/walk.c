@@ -192,7 +192,8 @@ static int relative_term(const parting_side *side, const trace_event *delivery)
 static difference compare_logs(const walk *w, sim_id node, parting_limits limits)
 {
     const size_t n = w->c->requests_n;
-    for (size_t request = n - sim_min(n, LATEST_ENTRIES_MAX) + 1; request <= n; request++) {
+    for (size_t request = n - (size_t)sim_min(n, LATEST_ENTRIES_MAX) + 1; request <= n;
+         request++) {
         const parting_fact has = {PARTING_HAS, node, .request = request};
         if (parting_differs(w->c, has, limits))
             return (difference){has, limits};

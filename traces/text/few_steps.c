@@ -88,8 +88,9 @@ static void add_context(const trace *t, selection *s)
     const bool lists_causes = proof && proof->kind == TRACE_FAILS_WITH_ONLY && proof->causes_n;
     uint64_t order[TRACE_REPORT_STEPS_MAX];
     const uint32_t n = order_by_nearness(t, s->d, order);
-    const size_t lines_max = lists_causes ? LINES_MAX - CONTEXT_LINES_MIN
-                                          : sim_max(lines_of(s) + CONTEXT_LINES_MIN, LINES_MAX);
+    const size_t lines_max = lists_causes
+                                 ? LINES_MAX - CONTEXT_LINES_MIN
+                                 : (size_t)sim_max(lines_of(s) + CONTEXT_LINES_MIN, LINES_MAX);
     for (uint32_t i = 0; i < n; i++)
         if (!lists_causes || !trace_proof_cites(proof, t->events[order[i] - 1].line))
             try_step(s, order[i], lines_max);
