@@ -269,7 +269,8 @@ def has_no_remark(search: Search) -> bool:
 
 def clean(folder: str, runs: str = "10000000") -> list[bool]:
     """A rare long run needs a few MiB more than the others, and returns them.  So a leak shows in
-    the median memory of the search's last tenth, compared with that of its first."""
+    the median memory of the search's last tenth, compared with that of the tenth before its middle.
+    Until then, it still touches pages of its heap for the first time."""
     log = Path(folder, "peak")
     # By default, glibc keeps more of the freed memory once it has seen a large block.
     limits = "MALLOC_TRIM_THRESHOLD_=1048576", "MALLOC_MMAP_THRESHOLD_=1048576"
@@ -283,8 +284,9 @@ def clean(folder: str, runs: str = "10000000") -> list[bool]:
     # Shrinking takes memory of its own, and a short search has too few samples.
     if not search.findings and search.summary["seconds"] >= 10:
         tenth, peak = len(samples) // 10, int(log.read_bytes())
-        first, last = map(statistics.median_low, (samples[:tenth], samples[-tenth:]))
-        met.append(target(last <= first + GROWTH_KIB, f"memory {first} KiB, then {last} KiB"))
+        parts = samples[4 * tenth : 5 * tenth], samples[-tenth:]
+        middle, last = map(statistics.median_low, parts)
+        met.append(target(last <= middle + GROWTH_KIB, f"memory {middle} KiB, then {last} KiB"))
         met.append(target(peak <= PEAK_KIB, f"peak memory {peak} KiB"))
     return met
 
