@@ -625,8 +625,8 @@ static const char opening[] =
     "must start each node that it names, and a `drift` other than 0% must act on each. `all` and "
     "a site name none.\n"
     "- **Some lines may do nothing:** cuts, losses, `pause`, `skew` and a plain `heal`. So "
-    "`isolate n3` passes even if nobody sends to n3. A link's latency need not meet a message, "
-    "but time must run while it is set.\n\n"
+    "`isolate n3` passes even if nobody sends to n3. Likewise, `link n1 -> n2 latency 50ms` "
+    "passes even if n1 sends nothing to n2, but it fails if no time runs while it is set.\n\n"
     "Nothing of this is demanded under `tolerant`, or of a finding, which must pass after its "
     "fix. `--every-order` demands it only in the script's own order. The scenario in a trace is "
     "judged by this rule only if it has failed by it.\n\n";

@@ -70,7 +70,7 @@ void scenario_book_free(scenario_book *book)
 
 void scenario_book_take_over(scenario_book *book, scenario_book *full)
 {
-    enum { FULL_BYTES = 7 << 19 }; /* about that of a search */
+    enum { FULL_BYTES = 3584 * 1024 }; /* about what a search's book holds when it is full */
     assert(!book->numbers.n && !book->head_memory.head);
     sim_arena memory = full->parser->s->arena;
     const bool has_one_block = full->head_memory.head != NULL;

@@ -22,7 +22,7 @@ typedef struct scenario_book scenario_book;
  * and end with NULL. */
 scenario_book *scenario_book_new(const char *head, const char *const *requests);
 /* Moves the memory of a full book to one that has read nothing yet, and frees the rest of it.
- * Otherwise the holes that full books leave would make a long search grow. */
+ * So a long search need not ask the system for those pages again and again. */
 void scenario_book_take_over(scenario_book *book, scenario_book *full);
 void scenario_book_free(scenario_book *book); /* after its sessions; NULL is fine */
 /* For its set-up and its text.  Its steps are those of the latest text that was played. */

@@ -267,8 +267,10 @@ static scenario_idle_line describe_line(const lang_run *r, const lang_watched_li
 static bool has_listed_part(const lang_run *r, const lang_watched_line *line)
 {
     const scenario_outcome *out = r->out;
+    if (!line->whole || !out->idle)
+        return false;
     const bool is_fault = line->watches && line->watches->effect->may_be_harmless;
-    for (size_t i = 0; line->whole && out->idle && i < out->idle_n; i++) {
+    for (size_t i = 0; i < out->idle_n; i++) {
         const lang_step *step =
             out->idle[i].step == SIZE_MAX ? NULL : &r->s->steps[out->idle[i].step];
         if (step && (is_fault || step != line->first) &&

@@ -107,7 +107,8 @@ static bool is_request_asked_for(lang_run *r, const lang_watch *w)
     return false;
 }
 
-/* As by `never w ok`, which would excuse the refusal of a node that has led. */
+/* Whether a later line, such as `never w ok`, fails if the request succeeds.  Such a line is
+ * one that would excuse the refusal of a node that has led. */
 static bool is_success_denied(lang_run *r, const lang_watch *w)
 {
     lang_watch at_former_leader = *w;
