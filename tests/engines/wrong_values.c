@@ -36,6 +36,8 @@ static void spoil_message(message *m)
     SPOIL("sent kind", m->entries[0].kind, 99);
     SPOIL("one entry more", m->n, m->n + 1);
     SPOIL("message entries", m->n, 1U << 28);
+    if (m->entries[0].bytes)
+        SPOIL("prev -1", m->point.index, UINT64_MAX);
 }
 
 static void spoil_append(sim_action *a, sim_entry *first)
@@ -47,6 +49,8 @@ static void spoil_append(sim_action *a, sim_entry *first)
         SPOIL("entry data", first->data, NULL);
     }
     SPOIL("entries", a->entries, NULL);
+    SPOIL("no entries", a->n, 0);
+    SPOIL("index 0", a->index, 0);
 }
 
 static void spoil_action(sim_outbox *o, sim_action *a)
@@ -70,6 +74,14 @@ static void spoil_action(sim_outbox *o, sim_action *a)
         SPOIL("chunk", a->bytes, NULL);
 }
 
+static void append_again(sim_outbox *o)
+{
+    if (!o->todo.writes || o->view.role == SIM_LEADER)
+        return;
+    const sim_action last_write = o->actions[o->todo.writes - 1];
+    *sim_outbox_add(o, last_write.kind) = last_write;
+}
+
 static const sim_actions *wrong_outbox(void *self)
 {
     sim_outbox *o = &((server *)self)->out;
@@ -77,6 +89,10 @@ static const sim_actions *wrong_outbox(void *self)
     outbox(self);
     for (uint32_t i = 0; i < o->todo.n; i++)
         spoil_action(o, &o->actions[i]);
+    if (makes("cut at 0"))
+        sim_outbox_add(o, SIM_DO_TRUNCATE);
+    if (makes("append again"))
+        append_again(o);
     if (makes("failure"))
         sim_outbox_failed(o, NULL);
     return makes("no outbox") ? NULL : &o->todo;
@@ -123,6 +139,24 @@ static bool wrong_membership_of(const sim_entry *e, sim_membership *out)
     return true;
 }
 
+static uint64_t open_read;
+
+/* The read waits for the next write, which is then accepted with the read's ticket. */
+static void waiting_read(void *self, sim_us now, uint64_t ticket, bool lease)
+{
+    server *s = self;
+    (void)now, (void)lease;
+    sim_outbox_begin(&s->out);
+    sim_outbox_ready(&s->out, ticket, s->raft->last + 1);
+    end(s);
+    open_read = ticket;
+}
+
+static void propose_for_read(void *self, sim_us now, uint64_t ticket, const sim_entry *entry)
+{
+    propose(self, now, open_read ? open_read : ticket, entry);
+}
+
 static void wrong_free(void *self)
 {
     destroy(self);
@@ -141,4 +175,8 @@ __attribute__((constructor)) static void fill_table(void)
     wavetank_engine.message_claim = wrong_claim;
     wavetank_engine.membership_of = wrong_membership_of;
     wavetank_engine.free = wrong_free;
+    if (makes("accepted read")) {
+        wavetank_engine.read = waiting_read;
+        wavetank_engine.propose = propose_for_read;
+    }
 }

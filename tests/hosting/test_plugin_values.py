@@ -37,6 +37,10 @@ VERDICTS = {
     "entry bytes": "appends an entry of 4294967295 bytes in propose() of n1",
     "entry data": "appends an entry of 5 bytes in propose() of n1, and its data is NULL",
     "entries": "appends 1 entries in receive() of n1, and their address is NULL",
+    "no entries": "appends 0 entries in receive() of n1",
+    "index 0": "appends at index 0 in receive() of n1: a log begins at index 1",
+    "cut at 0": "cuts its log at index 0 in start() of n1: a log begins at index 1",
+    "prev -1": "sends an entry for index 0, but a log begins at index 1",
     "chunk": "bytes of a snapshot in receive() of n2, and their address is NULL",
     "sender": "sends a RequestVote from node 200 in timer() of n1",
     "sent kind": "sends an entry of kind 99 in ",
@@ -51,8 +55,8 @@ VERDICTS = {
 }
 
 
-def with_mistake(t, mistake, command, *args):
-    t.scenario("a.scenario", SCENARIO)
+def with_mistake(t, mistake, command, *args, scenario=SCENARIO):
+    t.scenario("a.scenario", scenario)
     engine = built("tests/wrong_values.so")
     return t.wavetank(command, "--engine", engine, *args, env={"MISTAKE": mistake})
 
@@ -75,6 +79,25 @@ def test_a_search_saves_it_as_a_finding(t, mistake):
 
 def test_a_member_that_nobody_reads_may_have_any_value(t):
     with_mistake(t, "unread", "run", "a.scenario").expect(0, out="1 passed")
+
+
+def test_an_append_may_replace_entries_of_the_same_call(t):
+    scenario = 'cluster 3\nelect n1\npropose n1 "add 1"\nconverge\nexpect n2 durable 2\n'
+    result = with_mistake(t, "append again", "run", "a.scenario", scenario=scenario)
+    result.expect(0, out="1 passed")
+
+
+def test_a_read_is_answered_once_although_a_write_is_accepted_with_its_ticket(t):
+    scenario = """cluster 3
+elect n1
+converge
+read n1 "get" as r
+propose n1 "add 5"
+converge
+expect r ok "5"
+"""
+    result = with_mistake(t, "accepted read", "run", "a.scenario", scenario=scenario)
+    result.expect(0, out="1 passed")
 
 
 @pytest.mark.parametrize("function", ["outbox", "inspect", "reports"])

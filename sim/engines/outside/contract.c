@@ -4,6 +4,7 @@
  * `return is_right || refuse(...)` is the usual form.  Most mistakes are the adapter's.  Where
  * the library itself can have asked for the impossible, the refusal also sets `may_be_true`. */
 #include "sim/engines/outside/contract.h"
+#include "sim/outbox.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -182,8 +183,15 @@ static bool check_timer(outside_call *c, const sim_action *a)
                   a->min, a->max);
 }
 
+static bool check_index(outside_call *c, const char *does, uint64_t index)
+{
+    return index || refuse(c, ": a log begins at index 1", "%s at index 0", does);
+}
+
 static bool check_append(outside_call *c, const sim_action *a)
 {
+    if (!a->n)
+        return refuse(c, "", "appends 0 entries");
     if (a->n > OUTSIDE_BYTES_MAX / sizeof *a->entries) {
         c->may_be_true = true;
         return refuse(c, negative, "appends %u entries", a->n);
@@ -193,7 +201,7 @@ static bool check_append(outside_call *c, const sim_action *a)
         return refuse(c, "", "uses SIM_UNSAVED, which is only for programs,");
     if (!a->entries)
         return refuse(c, ", and their address is NULL", "appends %u entries", a->n);
-    return check_entries(c, "appends", a->entries, a->n);
+    return check_index(c, "appends", a->index) && check_entries(c, "appends", a->entries, a->n);
 }
 
 static bool check_chunk(outside_call *c, const sim_action *a)
@@ -293,6 +301,9 @@ static bool check_action(outside_call *c, const sim_action *a)
         return check_node(c, "votes for", a->vote);
     case SIM_DO_APPEND:
         return check_append(c, a);
+    case SIM_DO_TRUNCATE:
+        return check_index(c, a->n == SIM_OUTBOX_IMPLIED ? "appends" : "cuts its log",
+                           a->index);
     case SIM_DO_SNAPSHOT_CHUNK:
         return check_chunk(c, a);
     case SIM_DO_SNAPSHOT_INSTALL:
@@ -316,9 +327,8 @@ static bool check_action(outside_call *c, const sim_action *a)
     case SIM_DO_WRITE_ERROR:
     case SIM_DO_READ_ERROR:
         return check_storage_error(c, a->kind == SIM_DO_READ_ERROR);
-    case SIM_DO_HALT:     /* check_actions() sees what follows it */
-    case SIM_DO_TRUNCATE: /* the checkers judge indexes, and an unknown ticket is ignored */
-    case SIM_DO_COMMIT:
+    case SIM_DO_HALT:   /* check_actions() sees what follows it */
+    case SIM_DO_COMMIT: /* the checkers judge indexes, and an unknown ticket is ignored */
     case SIM_DO_ACCEPT:
     case SIM_DO_READ_READY:
     case SIM_DO_DONE:
