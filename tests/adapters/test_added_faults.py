@@ -57,6 +57,20 @@ def test_a_call_that_does_not_travel_still_ends(t, fault):
 
 
 @pytest.mark.slow
+def test_a_lost_call_in_a_full_pipeline_does_not_end_a_transfer(t):
+    lines = 'elect n1; isolate n2; propose n1 "add 1"; settle; heal; transfer n1 -> n2; '
+    run(t, f"cluster 5; {lines}await n2 leader within 1s", "hashicorp", "--seeds", "1..6").expect(0)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("engine", ["etcd", "tikv"])
+def test_many_calls_at_one_moment_do_not_age_a_follower(t, engine):
+    lines = 'elect n1; converge; repeat 1100; propose n2 "add 1" as w; expect w refused; end; '
+    lines += "cut n1 <-> n3; campaign n3; settle; expect n2 term 1"
+    run(t, f"cluster 3; option check_quorum on; {lines}", engine).expect(0)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("load", ["", 'load "add 1" every 7ms; '])
 def test_the_clock_of_craft_keeps_the_pace(t, load):
     lines = "advance 150ms; isolate n1; never n1 follower within 110ms; "

@@ -54,7 +54,7 @@ func (c *counters) idle(ticks, electionTicks int, leads bool) {
 // A timerClock lets the simulator's timers decide what expires. The library is told of the time
 // that has passed, so that it knows how long it has not heard a leader.
 //
-// A call takes at least one tick. Otherwise a reset of the counter would not show while time stands
+// A call begins with the counter at 1 or more. Otherwise a reset would not show while time stands
 // still.
 type timerClock struct {
 	counters
@@ -87,7 +87,8 @@ func (c *timerClock) pass(now time.Duration) {
 		c.at = now
 	}
 	// More than two timeouts make no difference.
-	c.idle(int(min(max(ticks, 1), 2*ticksPerElection)), ticksPerElection, c.leads)
+	c.idle(int(min(ticks, 2*ticksPerElection)), ticksPerElection, c.leads)
+	*c.elapsed = max(*c.elapsed, 1)
 	c.before = *c.elapsed
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"runtime"
 	"time"
 
 	"wavetank/goroutines"
@@ -19,6 +20,7 @@ type pipeline struct {
 	results  chan raft.AppendFuture
 	ended    chan struct{} // closed by forward
 	closed   chan struct{}
+	room     int // for further calls after a failure
 }
 
 // AppendEntriesPipeline treats pipeline_max as the library's TCP transport treats MaxRPCsInFlight.
@@ -30,7 +32,8 @@ func (t *transport) AppendEntriesPipeline(to raft.ServerID,
 	}
 	// Two calls are outside the channel: forward waits for one, and the sender blocks with one.
 	p := &pipeline{node: t.node, to: to, inFlight: make(chan pipelinedCall, limit-2),
-		results: make(chan raft.AppendFuture), ended: make(chan struct{}), closed: make(chan struct{})}
+		results: make(chan raft.AppendFuture), ended: make(chan struct{}), closed: make(chan struct{}),
+		room: int(limit) - 1}
 	go p.forward()
 	return p, nil
 }
@@ -58,8 +61,15 @@ func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest,
 	case p.inFlight <- c:
 		return c, nil
 	case <-p.ended:
+	}
+	// The TCP transport goes on until its results fill a channel, and then blocks. An earlier error
+	// would make the library give up a transfer.
+	if p.room == 0 {
 		return nil, raft.ErrPipelineShutdown
 	}
+	p.room--
+	runtime.Gosched() // as a write to a socket does; the library reads the failure meanwhile
+	return c, nil
 }
 
 func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.results }
