@@ -137,8 +137,9 @@ def table(old: str, group: str, figures: Figures) -> str:
 
 
 def total(group: str, figures: Figures) -> str:
-    """The sum of scores such as "1 of 4"."""
-    scores = [figures[x]["value"].split(" of ") for x in figures if x.startswith(f"{group}.")]
+    """The sum of scores such as "1 of 4", which stand in the last column."""
+    values = [figures[x]["value"] for x in figures if x.startswith(f"{group}.")]
+    scores = [value.split(" | ")[-1].split(" of ") for value in values]
     return " of ".join(str(sum(map(int, column))) for column in zip(*scores, strict=False))
 
 

@@ -44,6 +44,7 @@ class Bug:
     fix: str
     edits: list[Edit]
     thread: str = ""
+    out_of_reach: str = ""  # why it has no scenario
 
     @property
     def scenario(self) -> Path:

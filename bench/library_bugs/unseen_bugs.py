@@ -4,11 +4,13 @@
 Each bug of unseen_bugs.toml is put back into the current release.  The search gets the runs of a
 minute, with the library's documented findings as --known, and stops at the first finding that
 passes without the bug.  So a bug that shows only with a cause of the library counts as missed.
-The bugs were chosen without regard to what the adapters can reach, so no score is required.
+The bugs were chosen without regard to what the adapters can reach, so no score is required.  One
+counts as reachable if its own scenario fails with it and passes without it.
 
 The comparison with the unchanged library gets half as many runs, and a mere difference does not
 count.  Its drills were designed with these bugs in view, so expect a lower score on unknown ones.
-The search with one build is tuned on one of them, hashicorp_pre_vote_counts_as_contact.
+The search with one build is tuned on hashicorp_pre_vote_counts_as_contact, and the adapters on
+etcd_applying_is_unlimited and on both bugs of openraft.
 
 A second call continues the first.  The program is $WAVETANK, by default build-release/wavetank.
 Needs Linux, Go and Cargo.
@@ -16,12 +18,13 @@ Needs Linux, Go and Cargo.
 
 import functools
 import shutil
+from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 
 from detection import Detector, Result, Results, argument_parser, exit_with, run
 from edited_library import ENGINES, BenchmarkError, Library
-from real_bugs import Bug, read_bugs
+from real_bugs import Bug, put_back, read_bugs
 
 from bench.figure_record import record
 
@@ -83,7 +86,10 @@ def main() -> bool:
 
     def measure(bug: Bug, compares: bool) -> Result:
         library, detector = prepare(bug.library)
-        engine = ["--engine", str(library.build(bug.edits))]
+        if bug.out_of_reach:
+            engine = ["--engine", str(library.build(bug.edits))]
+        else:
+            engine = put_back(bug, library, detector)
         runs = options.search_runs or RUNS[bug.library]
         known = ENGINES / bug.library / "found"
         if compares:
@@ -93,6 +99,7 @@ def main() -> bool:
     results = Results(options.work / f"unseen-{options.search_runs or 'usual'}-runs.json")
     for figure, compares in ("unseen-bugs", False), ("unseen-against", True):
         found: dict[str, list[bool]] = {}
+        reachable: Counter[str] = Counter()
         for bug in map(bugs.__getitem__, options.names or bugs):
             key = f"{bug.name} --against" if compares else bug.name
             result = results.get(
@@ -101,9 +108,11 @@ def main() -> bool:
             build = prepare(bug.library)[1].build
             print(f"{bug.name:42}{bug.harm:10}{result.describe(build)}", flush=True)
             found.setdefault(bug.library, []).append(bool(result.finding))
+            reachable[bug.library] += not bug.out_of_reach
         for library, outcomes in found.items():
             score = f"{sum(outcomes)} of {len(outcomes)}"
-            record(f"{figure}.{library}", score)
+            reach = [] if compares else [f"{reachable[library]} of {len(outcomes)}"]
+            record(f"{figure}.{library}", *reach, score)
             print(f"{score} bugs of {library} are found{' by --against' * compares}")
     return True
 

@@ -181,6 +181,7 @@ def test_each_broken_promise_of_etcd_is_an_assertion(t):
          "m.Commit = new(uint64(0))", "each new term"),
         ("raft.go", "(pr.Next, r.maxMsgSize)", "(pr.Next, noLimit)", "MaxSizePerMsg"),
         ("log.go", "l.slice(lo, hi, maxSize)", "l.slice(lo, hi, noLimit)", "MaxCommittedSize"),
+        ("log.go", "l.applyingEntsSize += size", "l.applyingEntsSize += 0", "wait to be applied"),
         ("rawnode.go", "return !rn.asyncStorageWrites", "return !false", "durable on its"),
         ("raft.go", "r.uncommittedSize -= s", "r.uncommittedSize -= 0", "its whole log"),
         ("raft.go", "if r.stepDownOnRemoval {",

@@ -48,6 +48,7 @@ func (s *server) applyOrQueue(a *wavetank.Answer, m *pb.Message) {
 		s.respond(m.Responses)
 		return
 	}
+	s.checkQueued()
 	s.unapplied = append(s.unapplied, m)
 	if s.applyAt == 0 {
 		limit := s.node.HeartbeatEvery / 4

@@ -54,6 +54,12 @@ func (s *server) checkCommitted(entries []*pb.Entry) {
 	}
 }
 
+// checkQueued is for entries that will wait for the apply thread. With quotas, one uses up the limit.
+func (s *server) checkQueued() {
+	wavetank.Always("entries that wait to be applied count for MaxCommittedSizePerReady",
+		!s.node.Mode(modeQuotas) || len(s.unapplied) == 0)
+}
+
 // checkDropped is for a proposal that a leader has dropped, although it is not transferring.
 func (s *server) checkDropped() {
 	wavetank.Always("without MaxUncommittedEntriesSize, a leader accepts every proposal",

@@ -7,9 +7,6 @@
 //! test. openraft leaves a joint configuration in place if its leader changes. The adapter then
 //! ends it at the new leader, and keeps the outgoing voters as learners.
 //!
-//! Every node starts with the first membership in its log, also one that has not joined yet. So no
-//! request meets an openraft that is not initialized.
-//!
 //! The state machine is not durable, so a leader saves its commit index, as the library's default
 //! `enable_leader_restore` requires. The other modes are further ways to use the store:
 //!
@@ -24,6 +21,9 @@
 //! - `key_log_ids`: the store has its own `get_key_log_ids`, so a start searches no entries.
 //! - `deferred_snapshots`: `try_create_snapshot_builder` declines at first, and the adapter
 //!   triggers the snapshot again.
+//! - `empty_spares`: a node that has not joined is not initialized. Otherwise it starts with the
+//!   first membership in its log.
+//! - `swapped_reports`: the callback of an append may come after that of the next one.
 mod network;
 mod store;
 
@@ -442,6 +442,8 @@ pub fn main() {
             "callback_errors",
             "key_log_ids",
             "deferred_snapshots",
+            "empty_spares",
+            "swapped_reports",
         ],
         always_guards_leader: true,
         leaders_ordered_by_node: true,

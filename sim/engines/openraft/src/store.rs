@@ -47,6 +47,9 @@ pub struct Memory {
     pub defers_snapshot: bool,
     /// The first entry for which the callback of `append` has got an error.
     pub first_failed: Option<LogIdOf<C>>,
+    /// In the mode `swapped_reports`: the appends that are not durable, and a callback that waits.
+    open_appends: usize,
+    held_report: Option<IOFlushed<C>>,
 }
 
 impl Memory {
@@ -98,6 +101,9 @@ impl Store {
         Membership::new_with_defaults(configs, self.ids(&of.learners))
     }
     fn members(&self, of: &Membership<u64, ()>) -> Members {
+        if of.get_joint_config().is_empty() {
+            return self.node.members.clone(); // an empty spare, which is none of these either
+        }
         let names =
             |ids: &BTreeSet<u64>| ids.iter().map(|&i| self.node.name_of(i).into()).collect();
         let mut configs = of.get_joint_config().iter().rev().map(names);
@@ -125,7 +131,8 @@ impl Store {
         Entry { term: entry.log_id.leader_id.term, kind, data, members }
     }
 
-    /// Every node is initialized with entry 0, the first membership. Wavetank's log begins at 1.
+    /// Entry 0 is the first membership. Wavetank's log begins at 1, so a spare that starts empty
+    /// counts as having that entry once it has saved a term.
     pub fn load(node: Node, port: Port) -> Store {
         let (memory, has_failed) = Default::default();
         let store = Store { node: Arc::new(node), port, memory, has_failed };
@@ -138,6 +145,12 @@ impl Store {
         store.memory().commit = node.disk.commit;
         let mut log = vec![(0, 0, EntryPayload::Membership(store.membership(&node.members)))];
         let mut first = 0;
+        let Members { voters, learners, .. } = &node.members;
+        let is_spare = !voters.contains(&node.name) && !learners.contains(&node.name);
+        let is_new = node.disk.term == 0 && node.disk.entries.is_empty();
+        if node.has_mode("empty_spares") && is_spare && is_new {
+            log.clear();
+        }
         if let Some(snapshot) = &node.disk.snapshot {
             let (meta, hash) = serde_json::from_slice(&extra.snapshot).unwrap();
             let meta: SnapshotMetaOf<C> = meta;
@@ -175,6 +188,22 @@ impl Store {
         });
         written.await;
         Ok(())
+    }
+
+    /// Of two appends that are under way together, the later one is reported first.
+    fn report_swapped(&self, flushed: IOFlushed<C>) {
+        let mut memory = self.memory();
+        memory.open_appends -= 1;
+        let held = memory.held_report.take();
+        if held.is_none() && memory.open_appends > 0 {
+            memory.held_report = Some(flushed);
+            return;
+        }
+        drop(memory);
+        flushed.io_completed(Ok(()));
+        if let Some(older) = held {
+            older.io_completed(Ok(()));
+        }
     }
 
     fn restore(&self, meta: &SnapshotMetaOf<C>, data: Data) {
@@ -303,8 +332,15 @@ impl RaftLogStorage<C> for Store {
             Err(error) if !self.node.has_mode("callback_errors") => return Err(error),
             result => result.err(),
         };
-        let entries: Vec<_> = entries.into_iter().collect();
-        let (first, index) = (entries[0].log_id, entries[0].log_id.index);
+        let mut entries: Vec<_> = entries.into_iter().collect();
+        if entries[0].log_id.index == 0 {
+            self.memory().log.insert(0, entries.remove(0)); // see load()
+        }
+        let Some(first) = entries.first().map(|entry| entry.log_id) else {
+            flushed.io_completed(error.map_or(Ok(()), Err));
+            return Ok(());
+        };
+        let index = first.index;
         let with_leader = |e: &EntryOf<C>| (self.shown(e), [e.log_id.leader_id.node_id as u8]);
         let shown: Vec<_> = entries.iter().map(with_leader).collect();
         self.memory().log.extend((index..).zip(entries));
@@ -315,6 +351,10 @@ impl RaftLogStorage<C> for Store {
             self.memory().first_failed.get_or_insert(first);
             self.port.write_then(append, || ()); // lost if the node stops before it is durable
             flushed.io_completed(Err(error));
+        } else if self.node.has_mode("swapped_reports") {
+            self.memory().open_appends += 1;
+            let store = self.clone();
+            self.port.write_then(append, move || store.report_swapped(flushed));
         } else {
             self.port.write_then(append, || flushed.io_completed(Ok(())));
         }
