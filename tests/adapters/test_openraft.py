@@ -183,7 +183,7 @@ def test_a_storage_error_stops_only_its_node_in_every_mode(t):
         disk n1 error write; propose n1 "add 5" as w; expect n1 crashed
         expect w refused disk_failed"""
     modes = "saves_commit no_restore transient_machine trailing_logs short_reads early_entries"
-    modes += " callback_errors key_log_ids deferred_snapshots"
+    modes += " callback_errors key_log_ids deferred_snapshots swapped_reports"
     check_cases(t, engine(), {mode: story.format(mode) for mode in modes.split()})
 
 
@@ -219,6 +219,26 @@ def test_a_deferred_snapshot_is_built_at_the_next_trigger(t):
         t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", text)).expect(1)
         trace = t.read("out/json/x.trace.jsonl")
         check(("snapshot building is refused" in trace) == bool(option), f"with '{option}'")
+
+
+def test_an_empty_spare_joins_and_keeps_the_first_membership_through_a_restart(t):
+    start = "cluster 4; spare n4; option modes empty_spares; elect n1; "
+    cases = {
+        "joins": start
+        + """add n4 learner; propose n1 "add 1"; await n4 state "1" within 1s; crash n4
+            restart n4; propose n1 "add 2"; await n4 state "3" within 1s""",
+        "gets_a_snapshot": start
+        + """propose n1 "add 1"; converge; snapshot n1; add n4 learner
+            await n4 state "1" within 1s; expect n4 snapshot 2@1""",
+        "refuses_a_change": start + "add n2 learner at n4 as change; expect change refused",
+    }
+    check_cases(t, engine(), cases)
+
+
+def test_two_appends_whose_reports_are_swapped_are_both_committed(t):
+    story = """cluster 1; option modes swapped_reports; await leader within 5s; hold disk n1
+        propose n1 "add 1" as a; propose n1 "add 2" as b; release disk n1; await b ok "3" within 1s"""
+    check_cases(t, engine(), {"commits": story})
 
 
 def test_a_restart_knows_each_leaders_entries_from_the_stores_own_list(t):

@@ -227,7 +227,9 @@ def test_each_bug_has_its_fix_and_a_valid_scenario(t):
 
     bugs = read_bugs().values()
     check(len(bugs) >= 15, len(bugs))
-    check({bug.scenario for bug in bugs} == set((HERE / "scenarios").iterdir()), "scenarios")
+    reachable = [bug for bug in read_bugs("unseen_bugs.toml").values() if not bug.out_of_reach]
+    scenarios = {bug.scenario for bug in (*bugs, *reachable)}
+    check(scenarios == set((HERE / "scenarios").iterdir()), "scenarios")
     for bug in bugs:
         check(bug.edits and re.search(r"/commit/[0-9a-f]{40}$", bug.fix), bug)
         check(bug.harm in ("safety", "crash", "liveness"), bug)
