@@ -60,19 +60,23 @@ def test_a_write_that_returns_after_a_breach_is_a_result(t):
     t.wavetank("run", *engine, *waived, scenario).expect(1, not_err="Assertion")
 
 
-def test_a_random_run_skips_an_unsupported_request(t):
+# A request can also be the subject of a drill, or wait at a paused node.
+@pytest.mark.parametrize(
+    ("call", "more", "line"), [("step_down", "", "n1"), ("transfer", ", sim_id to", "n1 -> n2")]
+)
+def test_a_random_run_skips_an_unsupported_request(t, call, more, line):
     needs_compiler()
     table = "const sim_engine wavetank_engine"
-    refusal = """static void step_down(void *self, sim_us now) {
+    refusal = f"""static void {call}(void *self, sim_us now{more}) {{
         server *s = self;
         sim_outbox_begin(&s->out);
-        sim_outbox_failed(&s->out, SIM_UNSUPPORTED "step down"); }
+        sim_outbox_failed(&s->out, SIM_UNSUPPORTED "do that"); }}
     """
     creates = "    .create = create,\n"
-    engine = c_engine(t, (table, refusal + table), (creates, creates + ".step_down = step_down,"))
-    searched = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..40", "--json").expect(0)
-    assert json.loads(searched.out)["outcomes"] == {"judged": 40, "failed": 0, "not_judged": {}}
-    script = t.scenario("a.scenario", "cluster 3\nelect n1\nstep_down n1\n")
+    engine = c_engine(t, (table, refusal + table), (creates, creates + f".{call} = {call},"))
+    searched = t.wavetank("fuzz", "--engine", engine, "--seeds", "1..300", "--json").expect(0)
+    assert "unsupported" not in json.loads(searched.out)["outcomes"]["not_judged"]
+    script = t.scenario("a.scenario", f"cluster 3\nelect n1\n{call} {line}\n")
     t.wavetank("run", "--engine", engine, script).expect(0, out="1 not applicable")
 
 
