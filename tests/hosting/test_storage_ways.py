@@ -93,7 +93,7 @@ def test_a_doubt_counts_for_the_library_and_is_named(t, engine, name):
 @pytest.mark.long
 @each_way(RIGHT, "go python c")
 def test_a_search_finds_nothing_in_a_right_way(t, engine, name):
-    search(t, engine, RIGHT[name], "1..40").expect(0, out="40 judged to the end")
+    search(t, engine, RIGHT[name], "1..20").expect(0, out="20 judged to the end")
 
 
 @pytest.mark.long

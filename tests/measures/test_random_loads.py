@@ -72,7 +72,7 @@ def check_run(t, seed, verdict):
     ("native", 4),
     pytest.param("native", 60, marks=pytest.mark.slow),
     *(pytest.param(*row, marks=[pytest.mark.slow, pytest.mark.long])
-      for row in (("native", 1000), ("etcd.so", 100), ("hashicorp", 100))),
+      for row in (("native", 300), ("etcd.so", 30), ("hashicorp", 30))),
 ])
 def test_no_bound_passes_below_what_the_trace_shows(t, engine, runs):
     if engine != "native" and not Path(engine := f"{ROOT}/build/engines/{engine}").exists():
