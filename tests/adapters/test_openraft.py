@@ -237,7 +237,8 @@ def test_an_empty_spare_joins_and_keeps_the_first_membership_through_a_restart(t
 
 def test_two_appends_whose_reports_are_swapped_are_both_committed(t):
     story = """cluster 1; option modes swapped_reports; await leader within 5s; hold disk n1
-        propose n1 "add 1" as a; propose n1 "add 2" as b; release disk n1; await b ok "3" within 1s"""
+        propose n1 "add 1" as a; propose n1 "add 2" as b; release disk n1
+        await b ok "3" within 1s"""
     check_cases(t, engine(), {"commits": story})
 
 
