@@ -102,7 +102,8 @@ impl Store {
     }
     fn members(&self, of: &Membership<u64, ()>) -> Members {
         if of.get_joint_config().is_empty() {
-            return self.node.members.clone(); // an empty spare, which is none of these either
+            // A spare that starts empty knows no members. Wavetank shows the first ones for it.
+            return self.node.members.clone();
         }
         let names =
             |ids: &BTreeSet<u64>| ids.iter().map(|&i| self.node.name_of(i).into()).collect();
@@ -334,7 +335,8 @@ impl RaftLogStorage<C> for Store {
         };
         let mut entries: Vec<_> = entries.into_iter().collect();
         if entries[0].log_id.index == 0 {
-            self.memory().log.insert(0, entries.remove(0)); // see load()
+            // An empty spare gets the first membership, for which Wavetank's disk has no place.
+            self.memory().log.insert(0, entries.remove(0));
         }
         let Some(first) = entries.first().map(|entry| entry.log_id) else {
             flushed.io_completed(error.map_or(Ok(()), Err));
