@@ -157,6 +157,7 @@ const char *wavetank_line(const char *call, size_t length, size_t *answer_length
                                          repeat_action, repeat_action, claim_state};
     static line_function *library;
     if (!library)
+        /* NOLINTNEXTLINE(clang-analyzer-optin.taint.GenericTaint): the test names it */
         *(void **)&library = dlsym(dlopen(getenv("UNRULY_LIBRARY"), RTLD_NOW), "wavetank_line");
     follow_call(call, length);
     const char *answer = library(call, length, answer_length);

@@ -113,10 +113,12 @@ static const sim_actions *outbox(void *self)
     static sim_action actions[ACTIONS_MAX + 1];
     static sim_actions todo;
     const sim_actions *given = real->outbox(self);
-    for (const sim_action *a = given->at; a && a < given->at + given->n; a++)
+    if (!given->n)
+        return given;
+    for (const sim_action *a = given->at; a < given->at + given->n; a++)
         if (!a->message && !a->entries && !a->bytes && a->kind != SIM_DO_FAILED)
             kept[kept_n++ % KEPT_MAX] = *a;
-    if (!given->n || given->n > ACTIONS_MAX || below(one_in))
+    if (given->n > ACTIONS_MAX || below(one_in))
         return given;
     todo = (sim_actions){.at = memcpy(actions, given->at, given->n * sizeof *actions),
                          .n = given->n,
@@ -177,6 +179,7 @@ sim_engine wavetank_engine;
 
 __attribute__((constructor)) static void wrap(void)
 {
+    /* NOLINTNEXTLINE(clang-analyzer-optin.taint.GenericTaint): the test names it */
     real = dlsym(dlopen(getenv("UNRULY_PLUGIN"), RTLD_NOW), "wavetank_engine");
     wavetank_engine = *real;
     wavetank_engine.create = create;

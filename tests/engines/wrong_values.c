@@ -102,6 +102,7 @@ static void wrong_inspect(const void *self, sim_view *v)
 {
     crash_in("inspect");
     inspect(self, v);
+    /* NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange) */
     SPOIL("view role", v->role, (sim_role)9);
     SPOIL("view vote", v->vote, NO_NODE);
     SPOIL("view leader", v->leader, (sim_id)-1);

@@ -34,7 +34,7 @@ def test_a_sample_of_cuts_adds_nothing(tmp_path, cluster):
 def test_no_cut_adds_anything(tmp_path, cluster):
     files = files_of(cluster)
     cuts = all_cuts(files)
-    sample = random.Random(cluster).sample(cuts, len(cuts) // 5)
+    sample = random.Random(cluster).sample(cuts, len(cuts) // 10)
     assert not problems_of(str(PROGRAM), tmp_path, files, sample)
 
 

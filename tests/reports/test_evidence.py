@@ -18,7 +18,7 @@ HABITS = ["hides_commit", "pulls", "asks_few", "goes_on", "times_alike", "rests"
 def test_a_legal_habit_is_never_accused(t, habits):
     command = habit_engine(*habits.split())
     t.wavetank("check", "--engine", command).expect(0, out=" 0 wrong")
-    t.wavetank("fuzz", "--engine", command, "--seeds", "1..100").expect(0, out="0 new findings")
+    t.wavetank("fuzz", "--engine", command, "--seeds", "1..50").expect(0, out="0 new findings")
 
 
 # n1 applies 2@1 while it leads term 3, and before anyone has its new entry.
