@@ -26,6 +26,7 @@ def test_it_passes_what_it_has_passed(t):
 @pytest.mark.long
 def test_what_was_found_in_it_is_found_again(t):
     check_found(t, craft_plugin(), "craft", {
+        "append_inside_snapshot": "died in receive|AddressSanitizer: SEGV",
         "reply_without_a_leader": "a reply to an invalid server ID",
         "rollback_to_compacted_entry": "died in receive|AddressSanitizer: SEGV"})
 

@@ -53,7 +53,7 @@ FINDINGS = {
         "repeated_read_request": ANSWERED,
         "batched_append": 'applied ["A", "B"], but its successor applied ["A", "C"]',
     },
-    "craft": {"ack": "B was acknowledged", "vote": "both leaders"},
+    "craft": {"ack": "B was acknowledged", "vote": "both leaders", "compacted": "crashed"},
     "microraft": {
         "committedWriteSurvives": "acknowledged 'write 1'",
         "oneLeaderPerTerm": "both lead term",

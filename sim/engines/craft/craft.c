@@ -36,19 +36,38 @@ static server *begin(void *self, sim_us now)
         s->ahead = s->clock + 1 - now;
     s->clock = now + s->ahead;
     s->now = now;
+    s->refuses_first = false;
+    s->sent_earlier = s->sent_n;
+    s->gets_earlier = s->gets_n;
     sim_outbox_begin(&s->out);
     return s;
 }
 
+/* One in eight fails, although the message has left, as when a connection breaks. */
+static int status_of_send(server *s)
+{
+    s->dice = s->dice * UINT64_C(6364136223846793005) + 1;
+    return s->modes & FAILED_SENDS && s->dice >> 61 == 0 ? RAFT_NOCONNECTION : 0;
+}
+
 static void report_done(server *s)
 {
-    for (uint32_t i = 0; i < s->gets_n; i++)
+    const bool is_late = s->modes & LATE_CALLBACKS;
+    struct raft_io_async_work *work = s->work;
+    s->work = NULL;
+    if (work)
+        work->cb(work, work->work(work));
+    const uint32_t gets = is_late ? s->gets_earlier : s->gets_n;
+    for (uint32_t i = 0; i < gets; i++) /* each may send */
         s->gets[i]->cb(s->gets[i], craft_new_snapshot(s), 0);
-    s->gets_n = 0;
-    for (uint32_t i = 0; i < s->sent_n; i++) /* more may come */
-        if (s->sent[i]->cb)
-            s->sent[i]->cb(s->sent[i], 0);
-    s->sent_n = 0;
+    if (gets && (s->gets_n -= gets))
+        memmove(s->gets, s->gets + gets, s->gets_n * sizeof *s->gets);
+    const uint32_t sent = is_late ? s->sent_earlier : s->sent_n;
+    for (uint32_t i = 0; i < sent; i++)
+        s->sent[i]->cb(s->sent[i], status_of_send(s));
+    if (sent && (s->sent_n -= sent))
+        memmove(s->sent, s->sent + sent, s->sent_n * sizeof *s->sent);
+    s->gets_earlier = s->sent_earlier = 0;
 }
 
 static sim_role role_of(const server *s)
@@ -74,7 +93,8 @@ static void look(server *s)
     const raft_index since = r->configuration_uncommitted_index
                                  ? r->configuration_uncommitted_index
                                  : r->configuration_index;
-    sim_outbox_members(&s->out, &members, less(since));
+    if (r->configuration.n) /* an empty spare has none, so the first membership stays in view */
+        sim_outbox_members(&s->out, &members, less(since));
     s->out.view.transferring_to = r->transfer ? (sim_id)r->transfer->id : 0;
     sim_outbox_end(&s->out, role_of(s), (sim_id)leader, less(r->commit_index));
 }
@@ -148,7 +168,7 @@ static void *craft_create(const sim_engine_config *c)
                              .start = io_start};
     s->fsm = (struct raft_fsm){.version = 1, .data = s};
     s->tracer = (struct raft_tracer){.enabled = is_logging, .emit = print_trace};
-    craft_storage(&s->io, &s->fsm);
+    s->dice = c->seed;
     return s;
 }
 
@@ -167,6 +187,7 @@ static void craft_free(void *self)
 
 /* Where craft_start() departs from the library's defaults. */
 static const char *const settings[] = {
+    "snapshot_trailing=2 if modes=trailing_logs",
     "snapshot_trailing=0",
     "snapshot_threshold=1",
     "pre_vote=true if pre_vote=on",
@@ -178,9 +199,16 @@ static const char *const settings[] = {
     NULL,
 };
 
+/* In the order of their bits. */
+static const char *const modes[] = {
+    "late_callbacks", "failed_sends", "trailing_logs", "async_snapshots", "empty_spares", NULL,
+};
+
 static void craft_before_start(void *self, const sim_start_details *details)
 {
     server *s = self;
+    s->modes = details->modes;
+    craft_storage(s);
     if (details->snapshot_extra.n == sizeof s->kept_state)
         memcpy(&s->kept_state, details->snapshot_extra.bytes, sizeof s->kept_state);
 }
@@ -196,7 +224,7 @@ static void craft_start(void *self, sim_us now, const sim_durable *disk)
     if (raft_init(r, &s->io, &s->fsm, s->config.id, s->config.names[s->config.id]) == 0) {
         r->tracer = &s->tracer;
         raft_set_snapshot_threshold(r, 1);
-        raft_set_snapshot_trailing(r, 0);
+        raft_set_snapshot_trailing(r, s->modes & TRAILING_LOGS ? 2 : 0);
         raft_set_election_timeout(r, (unsigned)s->config.election_min);
         raft_set_heartbeat_timeout(r, (unsigned)s->config.heartbeat);
         raft_set_install_snapshot_timeout(r, (unsigned)s->config.election_min);
@@ -577,6 +605,7 @@ const sim_engine wavetank_engine = {
     .can = SIM_CAN_DEMOTE | SIM_CAN_ARM_AFTER_WRITES | SIM_CAN_APPLIED | SIM_CAN_ANSWERS |
            SIM_CAN_WATCH_UNKNOWN | SIM_CAN_TIMERS,
     .settings = settings,
+    .modes = modes,
     .reports = craft_reports,
     .set_logging = craft_set_logging,
     .before_start = craft_before_start,

@@ -33,6 +33,15 @@ enum {
     TIMEOUT_NOW,
 };
 
+/* Other legal ways to use the library; ../freedoms.md explains them. */
+enum {
+    LATE_CALLBACKS = 1 << 0,
+    FAILED_SENDS = 1 << 1,
+    TRAILING_LOGS = 1 << 2,
+    ASYNC_SNAPSHOTS = 1 << 3,
+    EMPTY_SPARES = 1 << 4,
+};
+
 typedef struct message {
     sim_message head;
     sim_entry_id point; /* the end of the log; APPEND: before the entries; INSTALL: its last */
@@ -44,6 +53,9 @@ typedef struct message {
     uint64_t state; /* INSTALL: of the state machine; it is no field of the trace */
     uint32_t n, bytes_n;
     bool yes, transfer;
+    /* About the first configuration, which has no index in the simulator: an APPEND begins with
+     * it; the sender of an APPENDED lacks it, or refuses such an APPEND. */
+    bool brings_first, lacks_first, refuses_first;
     sim_entry entries[];
 } message;
 
@@ -82,10 +94,13 @@ typedef struct server {
     struct raft_io io;
     struct raft_fsm fsm;
     struct raft_tracer tracer;
-    uint64_t state; /* of the state machine */
+    uint64_t state;        /* of the state machine */
+    uint64_t frozen_state; /* for the snapshot that `work` takes */
     raft_io_tick_cb tick;
     raft_io_recv_cb receive;
     sim_engine_config config;
+    uint32_t modes;
+    uint64_t dice;
     sim_outbox out;
     const sim_durable *disk; /* while it starts */
     block blocks;
@@ -96,11 +111,14 @@ typedef struct server {
     sim_us now; /* of the cluster, at the last call */
     raft_term term;
     raft_index next, leader_commit;
+    bool refuses_first; /* in this call; the library says so with `rejected` 0, as for a yes */
     struct raft_io_send **sent;
     append *appends;
     uint32_t appends_done; /* so many at their start are finished */
     struct raft_io_snapshot_get **gets;
     uint32_t sent_n, appends_n, gets_n, sent_capacity, appends_capacity, gets_capacity;
+    uint32_t sent_earlier, gets_earlier; /* so many at their start are of earlier calls */
+    struct raft_io_async_work *work;
     struct raft_io_snapshot_put *put; /* it waits until its snapshot is saved */
     const struct raft_snapshot *putting;
     sim_snapshot kept; /* the newest snapshot, as the cluster has it */
@@ -144,13 +162,13 @@ bool craft_membership_of(const sim_entry *e, sim_membership *out);
 
 /* Valid until the next ones. */
 const sim_entry *craft_entries_out(server *s, const struct raft_entry *entries, unsigned n);
-/* The library wants one block with the bytes of all; first: a configuration before them. */
-struct raft_entry *craft_entries_in(const sim_entry *entries, size_t n,
-                                    const struct raft_buffer *first);
+/* The library wants one block with the bytes of all. */
+struct raft_entry *craft_entries_in(const server *s, const sim_entry *entries, size_t n,
+                                    bool after_first_configuration);
 
 /* ---- storage.c --------------------------------------------------------------------------- */
 
-void craft_storage(struct raft_io *io, struct raft_fsm *fsm); /* its functions */
+void craft_storage(server *s); /* sets the functions of its io and its fsm */
 struct raft_snapshot *craft_new_snapshot(server *s);
 /* A snapshot's data in the library, and its two parts. */
 struct raft_buffer craft_pack(uint64_t state, const void *bytes, size_t n);

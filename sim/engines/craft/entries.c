@@ -204,8 +204,8 @@ static struct raft_buffer bytes_of(const sim_entry *e)
     return (struct raft_buffer){(void *)e, sizeof *e};
 }
 
-/* The library wants one block with the bytes of all; first: a configuration before them. */
-struct raft_entry *craft_entries_in(const sim_entry *entries, size_t n,
+/* first: a configuration before the entries, or NULL. */
+static struct raft_entry *new_batch(const sim_entry *entries, size_t n,
                                     const struct raft_buffer *first)
 {
     static const unsigned short kinds[SIM_ENTRY_KIND_COUNT] = {
@@ -231,5 +231,20 @@ struct raft_entry *craft_entries_in(const sim_entry *entries, size_t n,
                                      batch};
         at += (bytes.len + 7) / 8 * 8;
     }
+    return out;
+}
+
+struct raft_entry *craft_entries_in(const server *s, const sim_entry *entries, size_t n,
+                                    bool after_first_configuration)
+{
+    if (!after_first_configuration)
+        return new_batch(entries, n, NULL);
+    struct raft_configuration members;
+    struct raft_buffer first;
+    craft_members_in(&s->config.first, s->config.names, &members);
+    raft_configuration_encode(&members, &first);
+    struct raft_entry *out = new_batch(entries, n, &first);
+    raft_free(first.base);
+    raft_configuration_close(&members);
     return out;
 }

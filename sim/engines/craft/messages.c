@@ -66,13 +66,13 @@ static message *new_message(server *s, uint8_t type, const struct raft_message *
 static void send_append(server *s, const struct raft_message *m)
 {
     const struct raft_append_entries *a = &m->append_entries;
-    /* Every server has the first configuration, which has no index in the simulator. */
     const unsigned skip = a->prev_log_index == 0 && a->n_entries > 0;
     const unsigned n = a->n_entries - skip;
     message *out = new_message(s, APPEND, m, a->term, n * sizeof(sim_entry));
     out->point = (sim_entry_id){less(a->prev_log_index), less(a->prev_log_term)};
     out->index = less(a->leader_commit);
     out->n = n;
+    out->brings_first = skip;
     if (n)
         memcpy(out->entries, craft_entries_out(s, a->entries + skip, n), n * sizeof(sim_entry));
 }
@@ -120,8 +120,10 @@ int craft_send(struct raft_io *io, struct raft_io_send *request, const struct ra
         break;
     case RAFT_IO_APPEND_ENTRIES_RESULT:
         out = new_message(s, APPENDED, m, m->append_entries_result.term, 0);
-        out->yes = !m->append_entries_result.rejected;
+        out->refuses_first = s->refuses_first;
+        out->yes = !m->append_entries_result.rejected && !s->refuses_first;
         out->rejected = less(m->append_entries_result.rejected);
+        out->lacks_first = !out->yes && !m->append_entries_result.last_log_index;
         *(out->yes ? &out->index : &out->point.index) =
             less(m->append_entries_result.last_log_index);
         break;
@@ -134,6 +136,8 @@ int craft_send(struct raft_io *io, struct raft_io_send *request, const struct ra
                                     less(m->timeout_now.last_log_term)};
         break;
     }
+    if (!done)
+        return 0;
     request->cb = done;
     s->sent = sim_outbox_grow(s->sent, &s->sent_capacity, s->sent_n + 1,
                               sizeof(struct raft_io_send *));
@@ -180,22 +184,24 @@ bool craft_message_in(server *s, const sim_message *head, struct raft_message *o
             term, in->yes, TO_RAFT_TRIBOOL(head->type == PRE_VOTED)};
         break;
     case APPEND:
+        s->refuses_first = in->brings_first && term < s->raft.current_term;
         s->leader_commit = in->index + 1;
         if (s->leader_commit > s->raft.last_applied)
             craft_give_up_snapshot(s);
         out->type = RAFT_IO_APPEND_ENTRIES;
-        out->append_entries =
-            (struct raft_append_entries){.term = term,
-                                         .prev_log_index = in->point.index + 1,
-                                         .prev_log_term = in->point.term + 1,
-                                         .leader_commit = in->index + 1,
-                                         .entries = craft_entries_in(in->entries, in->n, NULL),
-                                         .n_entries = in->n};
+        out->append_entries = (struct raft_append_entries){
+            .term = term,
+            .prev_log_index = in->brings_first ? 0 : in->point.index + 1,
+            .prev_log_term = in->brings_first ? 0 : in->point.term + 1,
+            .leader_commit = in->index + 1,
+            .entries = craft_entries_in(s, in->entries, in->n, in->brings_first),
+            .n_entries = in->n + in->brings_first};
         break;
     case APPENDED:
         out->type = RAFT_IO_APPEND_ENTRIES_RESULT;
         out->append_entries_result = (struct raft_append_entries_result){
-            term, in->yes ? 0 : in->rejected + 1, (in->yes ? in->index : in->point.index) + 1};
+            term, in->yes || in->refuses_first ? 0 : in->rejected + 1,
+            (in->yes ? in->index : in->point.index) + !in->lacks_first};
         break;
     case INSTALL:
         craft_give_up_snapshot(s); /* it takes none while it saves one */

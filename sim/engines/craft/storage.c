@@ -52,21 +52,14 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     *vote = disk->vote;
     *snapshot = NULL;
     *start = 1;
-    *n = disk->n;
     if (disk->snapshot.last.index) {
         *snapshot = craft_new_snapshot(s);
         *start = (*snapshot)->index + 1;
-        *entries = craft_entries_in(disk->entries, disk->n, NULL);
-    } else {
-        struct raft_configuration members;
-        struct raft_buffer first;
-        craft_members_in(&s->config.first, s->config.names, &members);
-        raft_configuration_encode(&members, &first);
-        *entries = craft_entries_in(disk->entries, disk->n, &first);
-        ++*n;
-        raft_free(first.base);
-        raft_configuration_close(&members);
     }
+    const bool is_spare = !sim_has(s->config.first.voters | s->config.first.learners, s->config.id);
+    const bool has_first = !*snapshot && (disk->n || !is_spare || !(s->modes & EMPTY_SPARES));
+    *entries = craft_entries_in(s, disk->entries, disk->n, has_first);
+    *n = disk->n + has_first;
     s->next = *start + *n;
     return 0;
 }
@@ -115,6 +108,8 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
                      const struct raft_entry entries[], unsigned n, raft_io_append_cb done)
 {
     server *s = io->impl;
+    if (s->next == 1) /* the first configuration, which never comes alone */
+        s->next++, entries++, n--;
     const sim_entry *out = craft_entries_out(s, entries, n);
     sim_outbox_append(&s->out, s->next - 1, out, n);
     place_change(s, s->next - 1, out, n);
@@ -189,6 +184,39 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsig
     return 0;
 }
 
+/* In the mode async_snapshots, the library calls these three in its place. */
+static int fsm_begin_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsigned *n)
+{
+    server *s = fsm->data;
+    (void)bytes, (void)n;
+    s->frozen_state = s->state;
+    return 0;
+}
+
+static int fsm_finish_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsigned *n)
+{
+    *bytes = raft_malloc(sizeof **bytes);
+    **bytes = craft_pack(((server *)fsm->data)->frozen_state, NULL, 0);
+    *n = 1;
+    return 0;
+}
+
+static int fsm_free_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsigned *n)
+{
+    (void)fsm, (void)n;
+    raft_free((*bytes)->base);
+    raft_free(*bytes);
+    return 0;
+}
+
+static int io_async_work(struct raft_io *io, struct raft_io_async_work *request,
+                         raft_io_async_work_cb done)
+{
+    request->cb = done;
+    ((server *)io->impl)->work = request;
+    return 0;
+}
+
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *bytes)
 {
     server *s = fsm->data;
@@ -231,8 +259,10 @@ static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *requ
     return 0;
 }
 
-void craft_storage(struct raft_io *io, struct raft_fsm *fsm)
+void craft_storage(server *s)
 {
+    struct raft_io *io = &s->io;
+    struct raft_fsm *fsm = &s->fsm;
     io->init = io_init;
     io->close = io_close;
     io->load = io_load;
@@ -246,4 +276,12 @@ void craft_storage(struct raft_io *io, struct raft_fsm *fsm)
     fsm->apply = fsm_apply;
     fsm->snapshot = fsm_snapshot;
     fsm->restore = fsm_restore;
+    if (s->modes & ASYNC_SNAPSHOTS) {
+        io->version = 2;
+        io->async_work = io_async_work;
+        fsm->version = 3;
+        fsm->snapshot = fsm_begin_snapshot;
+        fsm->snapshot_async = fsm_finish_snapshot;
+        fsm->snapshot_finalize = fsm_free_snapshot;
+    }
 }

@@ -83,7 +83,8 @@ final class Messages {
         } else if (message instanceof InstallSnapshotRequest m) { // the first one only announces the snapshot
             answer.send(to, "InstallSnapshot", term, raw).after(After.WRITES)
                     .with("last", new EntryId(m.getSnapshotIndex(), m.getSnapshotTerm()))
-                    .with("config", members(m.getGroupMembersView())).with("done", m.getSnapshotChunk() != null);
+                    .with("config", members(m.getGroupMembersView())).with("done", m.getSnapshotChunk() != null
+                            && m.getSnapshotChunk().getSnapshotChunkIndex() == m.getTotalSnapshotChunkCount() - 1);
         } else if (message instanceof InstallSnapshotResponse m) {
             answer.send(to, "InstallSnapshotReply", term, raw).after(After.WRITES)
                     .with("wanted", m.getSnapshotIndex());

@@ -9,12 +9,19 @@ import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.statemachine.StateMachine;
+import java.io.ByteArrayOutputStream;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import wavetank.Answer;
 import wavetank.Entry;
 import wavetank.EntryId;
@@ -24,7 +31,7 @@ import wavetank.Snapshot;
 
 /**
  * The simulator's disk as the library's store, and a running hash of the commands as its state
- * machine. A snapshot is one chunk, with that hash and the simulator's application.
+ * machine. Each chunk of a snapshot has that hash and a part of the simulator's application.
  */
 final class SimulatedStore implements RaftStore, StateMachine {
   /** The operation of a read, which is no entry. */
@@ -33,6 +40,10 @@ final class SimulatedStore implements RaftStore, StateMachine {
   private static final RaftModelFactory MODELS = Messages.MODELS;
 
   private record Chunk(byte[] application, byte[] hash) implements Serializable {}
+
+  private final int chunkCount;
+  /** What the library has persisted of snapshots that are not complete yet, by their index. */
+  private final Map<Long, SortedMap<Integer, Object>> persistedChunks = new HashMap<>();
 
   private final List<Consumer<Answer>> actions;
   private final List<Consumer<Answer>> machineSteps = new ArrayList<>();
@@ -46,12 +57,31 @@ final class SimulatedStore implements RaftStore, StateMachine {
   private long durableWrite;
   private long termWrite;
 
-  SimulatedStore(List<Consumer<Answer>> actions) {
+  SimulatedStore(List<Consumer<Answer>> actions, int chunkCount) {
     this.actions = actions;
+    this.chunkCount = chunkCount;
+  }
+
+  static boolean isEmpty(Node.Disk disk) {
+    return disk.term() == 0 && disk.snapshot() == null && disk.entries().isEmpty();
+  }
+
+  private List<Chunk> split(byte[] application, byte[] hash) {
+    int size = application.length;
+    return IntStream.range(0, chunkCount)
+        .mapToObj(i -> Arrays.copyOfRange(application, size * i / chunkCount, size * (i + 1) / chunkCount))
+        .map(part -> new Chunk(part, hash))
+        .toList();
+  }
+
+  private static Chunk join(List<Object> chunks) {
+    ByteArrayOutputStream application = new ByteArrayOutputStream();
+    chunks.forEach(chunk -> application.writeBytes(((Chunk) chunk).application));
+    return new Chunk(application.toByteArray(), ((Chunk) chunks.getFirst()).hash);
   }
 
   /** Reads the node's disk. An empty disk yields the state of a new node. */
-  static RestoredRaftState restore(Node node) {
+  RestoredRaftState restore(Node node) {
     Node.Disk disk = node.disk();
     Snapshot snapshot = disk.snapshot();
     long index = snapshot == null ? 0 : snapshot.last().index();
@@ -89,24 +119,27 @@ final class SimulatedStore implements RaftStore, StateMachine {
         .build();
   }
 
-  private static SnapshotEntry snapshotEntry(Snapshot snapshot) {
+  private SnapshotEntry snapshotEntry(Snapshot snapshot) {
     long index = snapshot.last().index();
     int term = (int) snapshot.last().term();
     // The disk lacks the membership's own index. The snapshot's index orders memberships in the
     // same way.
     RaftGroupMembersView members = membersView(index, snapshot.members());
-    SnapshotChunk chunk = MODELS.createSnapshotChunkBuilder()
-                              .setIndex(index)
-                              .setTerm(term)
-                              .setOperation(new Chunk(snapshot.data(), snapshot.extra()))
-                              .setSnapshotChunkIndex(0)
-                              .setSnapshotChunkCount(1)
-                              .setGroupMembersView(members)
-                              .build();
+    List<SnapshotChunk> chunks = new ArrayList<>();
+    for (Chunk chunk : split(snapshot.data(), snapshot.extra())) {
+      chunks.add(MODELS.createSnapshotChunkBuilder()
+                     .setIndex(index)
+                     .setTerm(term)
+                     .setOperation(chunk)
+                     .setSnapshotChunkIndex(chunks.size())
+                     .setSnapshotChunkCount(chunkCount)
+                     .setGroupMembersView(members)
+                     .build());
+    }
     return MODELS.createSnapshotEntryBuilder()
         .setIndex(index)
         .setTerm(term)
-        .setSnapshotChunks(List.of(chunk))
+        .setSnapshotChunks(chunks)
         .setGroupMembersView(members)
         .build();
   }
@@ -143,14 +176,19 @@ final class SimulatedStore implements RaftStore, StateMachine {
       actions.add(answer -> answer.unsupported("take its periodic snapshot at index " + index));
     } else {
       byte[] saved = ByteBuffer.allocate(Long.BYTES).putLong(hash).array();
-      chunks.accept(new Chunk(offered.data(), saved));
+      split(offered.data(), saved).forEach(chunks);
     }
   }
 
   @Override
   public void persistSnapshotChunk(SnapshotChunk chunk) {
+    var persisted = persistedChunks.computeIfAbsent(chunk.getIndex(), _ -> new TreeMap<>());
+    persisted.put(chunk.getSnapshotChunkIndex(), chunk.getOperation());
+    if (persisted.size() < chunk.getSnapshotChunkCount()) {
+      return;
+    }
     EntryId last = new EntryId(chunk.getIndex(), chunk.getTerm());
-    Chunk saved = (Chunk) chunk.getOperation();
+    Chunk saved = join(List.copyOf(persistedChunks.remove(last.index()).values()));
     if (offered != null) {
       offered = null;
       actions.add(answer -> answer.compact(last, saved.hash));
@@ -182,6 +220,11 @@ final class SimulatedStore implements RaftStore, StateMachine {
   }
 
   @Override
+  public void deleteSnapshotChunks(long index, int chunks) {
+    persistedChunks.remove(index);
+  }
+
+  @Override
   public Object getNewTermOperation() {
     return "";
   }
@@ -201,7 +244,7 @@ final class SimulatedStore implements RaftStore, StateMachine {
 
   @Override
   public void installSnapshot(long index, List<Object> chunks) {
-    Chunk saved = (Chunk) chunks.get(0);
+    Chunk saved = join(chunks);
     hash = ByteBuffer.wrap(saved.hash).getLong();
     String digest = Long.toHexString(hash);
     machineSteps.add(answer -> answer.restored(index, saved.application, digest));
@@ -226,7 +269,4 @@ final class SimulatedStore implements RaftStore, StateMachine {
 
   @Override
   public void truncateLogEntriesUntil(long index) {}
-
-  @Override
-  public void deleteSnapshotChunks(long index, int chunks) {}
 }

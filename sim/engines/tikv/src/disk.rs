@@ -1,6 +1,7 @@
 //! What a node has on its disk, as the library wants to read it.
 use crate::machine::snapshot_data;
 use crate::members::ids;
+use crate::modes::Modes;
 use protobuf::Message as _;
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot, SnapshotMetadata};
 use raft::util::limit_size;
@@ -25,9 +26,14 @@ pub struct Disk {
 
 impl Disk {
     /// Also returns how many of the entries a durable state machine has applied.
-    pub fn new(node: &Node) -> (Disk, usize) {
+    pub fn new(node: &Node, modes: Modes) -> (Disk, usize) {
         let (kept, extra) = (&node.disk, node.extra());
-        let mut disk = Disk { members: ids(node, &node.members), ..Default::default() };
+        let first = &node.members;
+        let is_spare = !first.voters.contains(&node.name) && !first.learners.contains(&node.name);
+        let mut disk = Disk::default();
+        if !(is_spare && modes.empty_spares) {
+            disk.members = ids(node, first);
+        }
         if let Some(snapshot) = &kept.snapshot {
             disk.members = ids(node, &snapshot.members);
             disk.snapshot = to_library(node, snapshot, &extra.snapshot);

@@ -75,7 +75,7 @@ struct Server {
 impl wavetank::Server for Server {
     fn new(node: Node) -> Server {
         let modes = Modes::of(&node);
-        let (disk, applied_entries) = Disk::new(&node);
+        let (disk, applied_entries) = Disk::new(&node, modes);
         let machine = Machine::new(&disk.snapshot, &disk.entries[..applied_entries]);
         let mut work = Work::default();
         work.saved = (disk.hard.term, disk.hard.vote, disk.hard.commit, 0);
@@ -273,7 +273,9 @@ impl Server {
         answer.state(role, raft.term, name(raft.vote), name(raft.leader_id), commit);
         answer.transferring(name(raft.lead_transferee.unwrap_or(0)));
         if take(&mut self.members_changed) {
-            answer.members(members::names(&self.node, members));
+            let is_known = !members.voters.is_empty();
+            let first = || self.node.members.clone();
+            answer.members(if is_known { members::names(&self.node, members) } else { first() });
         }
         if raft.state == StateRole::Leader {
             let others = raft.prs().iter().filter(|(id, _)| **id != raft.id);

@@ -124,6 +124,15 @@ impl Server {
         has * 10 >= raft.raft_log.last_index() * 9
     }
 
+    /// In a real log, the first entries would add these members one by one.
+    pub fn apply_first_members(&mut self) {
+        let first = ids(&self.node, &self.node.members);
+        for single in difference(&ConfState::default(), &first.voters, &first.learners) {
+            let change = ConfChangeV2 { changes: vec![single].into(), ..Default::default() };
+            self.raft.mut_store().members = self.raft.apply_conf_change(&change).expect("a new node");
+        }
+    }
+
     pub fn apply_change(&mut self, entry: &Entry) {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a change of members");
         let now = self.raft.apply_conf_change(&change).expect("a change that can be made");

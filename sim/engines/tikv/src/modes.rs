@@ -44,6 +44,8 @@ modes! {
     unchecked,
     /// The transport carries the commands, changes and transfers that a follower forwards.
     forwarding,
+    /// A spare knows no members until it gets a snapshot or applies its first entry.
+    empty_spares,
 }
 
 const UNCOMMITTED_BYTES_MAX: u64 = 64;

@@ -205,6 +205,9 @@ impl Server {
 
     pub fn apply_committed(&mut self) {
         while let Some(entry) = self.work.committed.pop_front() {
+            if self.raft.store().members.voters.is_empty() {
+                self.apply_first_members();
+            }
             if entry.entry_type != EntryType::EntryNormal {
                 self.apply_change(&entry);
             }
