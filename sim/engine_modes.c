@@ -6,10 +6,10 @@
 #include <string.h>
 
 enum { NAME_BYTES_MAX = SIM_MODES_BYTES / SIM_MODES_MAX - 1 };
-static_assert(NAME_BYTES_MAX == 31 && SIM_MODES_MAX == 12, "as the messages say");
+static_assert(NAME_BYTES_MAX == 31 && SIM_MODES_MAX == 16, "as the messages say");
 
 static const char own_timers[] = "own_timers";
-static const char too_many[] = "there can be at most 12 modes";
+static const char too_many[] = "there can be at most 16 modes";
 static const char bad_name[] = "a mode is a word of at most 31 letters, digits, _ and -";
 static const char repeated[] = "a mode is listed twice";
 

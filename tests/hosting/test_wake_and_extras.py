@@ -142,7 +142,7 @@ def test_modes_reach_the_engine_and_others_are_not_applicable(t):
     mistakes = {
         'modes "a,b"': "a mode is a word",
         'modes "a a"': "listed twice",
-        'modes "a b c d e f g h i j k l m"': "at most 12 modes",
+        'modes "a b c d e f g h i j k l m n o p q"': "at most 16 modes",
         "n1 modes ticks": "cannot be set for single nodes",
     }
     for option, mistake in mistakes.items():

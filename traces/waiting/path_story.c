@@ -796,7 +796,8 @@ static const char *refusal_words(teller *s, const wait_row *row)
     /* A leader refuses during a transfer, after a storage error, or because it gets nothing
      * done. */
     const sim_id id = response->node_id;
-    if (strcmp(trace_answer_words(response), "no_lease") == 0 && trace_obeys_options(q->t) &&
+    if (strcmp(trace_answer_words(response), "no_lease") == 0 &&
+        response->as->request.status != SIM_STATUS_RETRY && trace_obeys_options(q->t) &&
         !trace_model_options(then->model, id)->lease_reads)
         text = wait_join(q, text, ": ", "the option lease_reads is off");
     else if (!wait_role_is(then, id, SIM_LEADER))

@@ -33,7 +33,8 @@ const lang_refusal lang_refusals[] = {
                         "one; an earlier attempt may or may not have been applied"},
     {"no_lease",
      "the leader has no lease: it has expired, has not yet been established by a heartbeat, "
-     "was given up for a transfer, or `lease_reads` is off"},
+     "was given up for a transfer, or `lease_reads` is off; some libraries then also refuse "
+     "commands and membership changes (`retry`)"},
     {"timeout", "the node crashed, left the cluster or cannot learn the outcome, a new node "
                 "did not respond, or a transfer did not complete; a command may or may not "
                 "have been applied"},

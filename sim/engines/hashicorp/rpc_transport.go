@@ -25,6 +25,9 @@ type snapshotRequest struct {
 	Snapshot []byte
 }
 
+// In this mode, heartbeats wait for the library's main goroutine like all other requests.
+const modeNoFastPath = "no_fast_path"
+
 // A transport is the library's raft.Transport. Each node's name is its ID and its address.
 type transport struct {
 	node     *goroutines.Node
@@ -56,7 +59,8 @@ func handle[Request, Reply any](t *transport) {
 
 func serve[Reply any](t *transport, request any, data io.Reader, reply *Reply) error {
 	responses := make(chan raft.RPCResponse, 1)
-	if rpc := (raft.RPC{Command: request, Reader: data, RespChan: responses}); isHeartbeat(request) {
+	rpc := raft.RPC{Command: request, Reader: data, RespChan: responses}
+	if isHeartbeat(request) && !t.node.Mode(modeNoFastPath) {
 		t.fastPath(rpc)
 	} else {
 		t.incoming <- rpc
@@ -80,7 +84,7 @@ func (t *transport) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { r
 
 func (t *transport) DecodePeer(b []byte) raft.ServerAddress { return raft.ServerAddress(b) }
 
-// SetHeartbeatHandler takes the fast path, as the library's TCP transport always does.
+// SetHeartbeatHandler offers the fast path, which the library's TCP transport always takes.
 func (t *transport) SetHeartbeatHandler(handler func(raft.RPC)) { t.fastPath = handler }
 
 func (t *transport) AppendEntries(to raft.ServerID, _ raft.ServerAddress,

@@ -8,22 +8,7 @@
 //! ends it at the new leader, and keeps the outgoing voters as learners.
 //!
 //! The state machine is not durable, so a leader saves its commit index, as the library's default
-//! `enable_leader_restore` requires. The other modes are further ways to use the store:
-//!
-//! - `saves_commit`: every node implements `save_committed`, as the documentation recommends.
-//! - `no_restore`: `enable_leader_restore` is off, so a leader need not save its commit index.
-//! - `transient_machine`: openraft itself loads the snapshot into the state machine at a start.
-//! - `trailing_logs`: entries stay behind a snapshot until a restart, and are purged in batches.
-//! - `short_reads`: `limited_get_log_entries` returns only one or two entries.
-//! - `early_entries`: `broadcast_submitted_on_append` is on.
-//! - `callback_errors`: `append` succeeds, and its callback gets the storage error. The entries are
-//!   readable meanwhile, and may reach the disk all the same, as after a failed `fsync`.
-//! - `key_log_ids`: the store has its own `get_key_log_ids`, so a start searches no entries.
-//! - `deferred_snapshots`: `try_create_snapshot_builder` declines at first, and the adapter
-//!   triggers the snapshot again.
-//! - `empty_spares`: a node that has not joined is not initialized. Otherwise it starts with the
-//!   first membership in its log.
-//! - `swapped_reports`: the callback of an append may come after that of the next one.
+//! `enable_leader_restore` requires. ../../freedoms.md explains the other modes.
 mod network;
 mod store;
 
@@ -65,7 +50,7 @@ fn refusal(error: RaftError<C, ClientWriteError<C>>) -> String {
     let why = match error.api_error() {
         Some(ClientWriteError::ForwardToLeader(forward)) => match forward.reason {
             ForwardReason::LeadershipTransfer => "transferring",
-            ForwardReason::LeaseExpired => "no_leader_yet",
+            ForwardReason::LeaseExpired => "no_lease",
             ForwardReason::NotLeader => "not_leader",
         },
         Some(ClientWriteError::ChangeMembershipError(error)) => match error {
@@ -444,6 +429,10 @@ pub fn main() {
             "deferred_snapshots",
             "empty_spares",
             "swapped_reports",
+            "no_hints",
+            "partial_appends",
+            "unreachable",
+            "durable_state",
         ],
         always_guards_leader: true,
         leaders_ordered_by_node: true,

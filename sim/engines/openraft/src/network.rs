@@ -3,8 +3,8 @@ use crate::store::{Data, Store, entry_id};
 use crate::{C, Raft};
 
 use futures_util::future::{Either, select};
-use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError};
-use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
+use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
+use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::*;
 use openraft::type_config::alias::{LogIdOf, SnapshotOf, VoteOf};
 use serde::{Serialize, de::DeserializeOwned};
@@ -41,12 +41,12 @@ fn last(id: &Option<LogIdOf<C>>) -> Json {
 /// An `AppendResult` on the wire. openraft's own serializable form lacks the hint of a conflict.
 type Appended = (StreamAppendResult<C>, Option<Vec<LogIdOf<C>>>);
 
-fn to_wire(result: AppendResult<C>) -> Appended {
+fn to_wire(result: AppendResult<C>, has_hints: bool) -> Appended {
     let hint = match &result {
         Err(AppendError::Conflict { hint: Some(hint), .. }) => Some(hint.log_ids.clone()),
         _ => None,
     };
-    (result.map_err(Into::into), hint)
+    (result.map_err(Into::into), hint.filter(|_| has_hints))
 }
 
 fn from_wire((result, hint): Appended) -> AppendResult<C> {
@@ -71,8 +71,11 @@ impl Peer {
     async fn call<T: DeserializeOwned>(&self, request: Message, how: RPCOption) -> Reply<T> {
         let reply = self.0.port.call(Message { to: self.0.node.name_of(self.1).into(), ..request });
         let limit = how.hard_ttl().max(Duration::from_micros(self.0.memory().patience));
-        let reply = tokio::time::timeout(limit, reply).await;
-        Ok(parse(&reply.map_err(|elapsed| NetworkError::new(&elapsed))?))
+        match tokio::time::timeout(limit, reply).await {
+            Ok(reply) => Ok(parse(&reply)),
+            Err(late) if self.0.node.has_mode("unreachable") => Err(Unreachable::new(&late).into()),
+            Err(late) => Err(NetworkError::new(&late).into()),
+        }
     }
     async fn ask(&self, kind: &str, rpc: VoteRequest<C>, how: RPCOption) -> Reply<VoteResponse<C>> {
         let request = message(kind, &rpc.vote, last(&rpc.last_log_id), &rpc);
@@ -86,9 +89,12 @@ impl RaftNetworkV2<C> for Peer {
     type SnapshotData = Data;
     async fn append_entries(
         &mut self,
-        rpc: AppendEntriesRequest<C>,
+        mut rpc: AppendEntriesRequest<C>,
         how: RPCOption,
     ) -> Reply<AppendResult<C>> {
+        if self.0.node.has_mode("partial_appends") {
+            rpc.entries.truncate(rpc.entries.len().div_ceil(2));
+        }
         let entries = rpc.entries.iter().filter(|entry| entry.log_id.index > 0);
         let values = object([
             ("prev", entry_id(rpc.prev_log_id.as_ref()).into()),
@@ -110,6 +116,10 @@ impl RaftNetworkV2<C> for Peer {
         how: RPCOption,
     ) -> Reply<TransferLeaderResponse<C>> {
         self.call(message("TimeoutNow", rpc.from_leader(), object([]), &rpc), how).await
+    }
+    fn backoff(&self) -> Option<Backoff> {
+        let wait = Duration::from_micros(self.0.node.heartbeat);
+        self.0.node.has_mode("unreachable").then(|| Backoff::new(std::iter::repeat(wait)))
     }
     async fn full_snapshot(
         &mut self,
@@ -148,7 +158,8 @@ async fn reply_to(raft: &Raft, store: &Store, request: &Message) -> Option<Messa
             let is_false = reply.is_ok() && failed.is_some() && end >= failed;
             wavetank::always("an entry whose write has failed is not acknowledged", !is_false);
             let values = object([("ok", reply.is_ok().into()), ("match", matched.into())]);
-            (message(kind, &vote, values, &to_wire(reply)), vote == asked)
+            let reply = to_wire(reply, !store.node.has_mode("no_hints"));
+            (message(kind, &vote, values, &reply), vote == asked)
         }
         "InstallSnapshot" => {
             let (vote, meta, snapshot) = parse(raw);

@@ -139,7 +139,8 @@ impl Store {
         let store = Store { node: Arc::new(node), port, memory, has_failed };
         let (node, extra) = (&store.node, store.node.extra());
         let leader_id = LeaderId { term: node.disk.term, node_id: node.id(&node.disk.vote) };
-        let vote = Vote { leader_id, committed: extra.state == b"committed" };
+        let state = extra.state.strip_prefix(b"committed");
+        let vote = Vote { leader_id, committed: state.is_some() };
         store.memory().vote = Some(vote).filter(|&vote| vote != Vote::new(0, 0));
         store.memory().heard = vote.committed; // a start renews the lease of the stored leader
         store.memory().saved_commit = node.disk.commit;
@@ -176,16 +177,38 @@ impl Store {
             let log_id = LogId::new(LeaderId { term, node_id }, index);
             store.memory().log.insert(index, openraft::Entry { log_id, payload });
         }
+        if node.has_mode("durable_state") {
+            store.load_state(state.unwrap_or(&extra.state));
+        }
         store
+    }
+
+    /// Does nothing if there is no such state, the snapshot is newer, or the disk has lost its entry.
+    fn load_state(&self, saved: &[u8]) {
+        let Ok((meta, hash)) = serde_json::from_slice::<(SnapshotMetaOf<C>, u64)>(saved) else {
+            return;
+        };
+        let (mut memory, index) = (self.memory(), entry_id(meta.last_log_id.as_ref()).index);
+        let logged = memory.log.get(&index).map(|entry| entry.log_id);
+        if index > 0 && logged == meta.last_log_id {
+            memory.state = State(meta, hash);
+            memory.commit = memory.commit.max(index);
+            self.port.act(move |answer| answer.restored(index, b"", hash));
+        }
     }
 
     async fn save(&self) -> io::Result<()> {
         let vote = self.memory().vote();
         let commit = self.memory().saved_commit;
         let name = self.node.name_of(vote.leader_id.node_id).to_string();
+        let mut extra = if vote.committed { b"committed".to_vec() } else { vec![] };
+        if self.node.has_mode("durable_state") {
+            let State(meta, hash) = &self.memory().state;
+            serde_json::to_writer(&mut extra, &(meta, hash))?;
+        }
         let written = self.port.write(move |answer| {
             answer.save_with_commit(vote.leader_id.term, &name, commit);
-            answer.extra(if vote.committed { b"committed" } else { b"" });
+            answer.extra(&extra);
         });
         written.await;
         Ok(())
@@ -412,6 +435,9 @@ impl RaftStateMachine<C> for Store {
                 self.port.act(move |answer| answer.applied(index, &command, hash));
             }
             responder.into_iter().for_each(|responder| responder.send(()));
+        }
+        if self.node.has_mode("durable_state") {
+            self.save().await?;
         }
         Ok(())
     }

@@ -96,7 +96,7 @@ public final class About {
         return this;
     }
 
-    /** Other legal ways to use the library (at most 12 words), which {@link Node#modes} turns on. */
+    /** Other legal ways to use the library (at most 16 words), which {@link Node#modes} turns on. */
     public About modes(String... modes) {
         fields.put("modes", List.of(modes));
         return this;
