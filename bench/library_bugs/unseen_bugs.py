@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""Measures `wavetank fuzz`, alone and with --against, on ten recent bugs of three libraries.
+"""Measures `wavetank fuzz`, alone and with --against, on recent bugs of four libraries.
 
-Each bug of unseen_bugs.toml is put back into the current release.  The search gets the runs of a
-minute, with the library's documented findings as --known, and stops at the first finding that
-passes without the bug.  So a bug that shows only with a cause of the library counts as missed.
-The bugs were chosen without regard to what the adapters can reach, so no score is required.  One
-counts as reachable if its own scenario fails with it and passes without it.
+Each bug is put back into the current release.  The search gets the runs of about a minute, with
+the library's documented findings as --known, and stops at the first finding that passes without
+the bug.  So a bug that shows only with a cause of the library counts as missed.  The bugs were
+chosen without regard to what the adapters can reach, so no score is required.
 
-The comparison with the unchanged library gets half as many runs, and a mere difference does not
-count.  Its drills were designed with these bugs in view, so expect a lower score on unknown ones.
-The search with one build is tuned on hashicorp_pre_vote_counts_as_contact, and the adapters on
-etcd_applying_is_unlimited and on both bugs of openraft.
+Nothing is tuned on the bugs of further_bugs.toml.  The rest concerns those of unseen_bugs.toml:
+
+One counts as reachable if its own scenario fails with it and passes without it.  The search is
+tuned on hashicorp_pre_vote_counts_as_contact, and the adapters on etcd_applying_is_unlimited and
+on both bugs of openraft.  The comparison with the unchanged library gets half as many runs, and a
+mere difference does not count.  Its drills were designed with all of them in view.
 
 A second call continues the first.  The program is $WAVETANK, by default build-release/wavetank.
 Needs Linux, Go and Cargo.
@@ -28,8 +29,7 @@ from real_bugs import Bug, put_back, read_bugs
 
 from bench.figure_record import record
 
-# Sixty times the runs per second of docs/performance.md.
-RUNS = {"etcd": 14_400, "hashicorp": 1_900, "openraft": 4_100}
+RUNS = {"etcd": 14_400, "hashicorp": 1_900, "tikv": 29_400, "openraft": 4_100}
 BATCHES = 8
 
 
@@ -74,9 +74,10 @@ def compare(detector: Detector, name: str, engine: Sequence[str], known: Path, r
 
 def main() -> bool:
     parser = argument_parser(__doc__, RUNS)
-    options, bugs = parser.parse_args(), read_bugs("unseen_bugs.toml")
-    if unknown := set(options.names) - bugs.keys():
-        parser.error(f"unseen_bugs.toml has no {', '.join(sorted(unknown))}")
+    options = parser.parse_args()
+    unseen, further = read_bugs("unseen_bugs.toml"), read_bugs("further_bugs.toml")
+    if unknown := set(options.names) - unseen.keys() - further.keys():
+        parser.error(f"there is no bug {', '.join(sorted(unknown))}")
 
     @functools.cache
     def prepare(name: str) -> tuple[Library, Detector]:
@@ -86,7 +87,7 @@ def main() -> bool:
 
     def measure(bug: Bug, compares: bool) -> Result:
         library, detector = prepare(bug.library)
-        if bug.out_of_reach:
+        if bug.out_of_reach or bug.name in further:
             engine = ["--engine", str(library.build(bug.edits))]
         else:
             engine = put_back(bug, library, detector)
@@ -97,10 +98,12 @@ def main() -> bool:
         return search(detector, bug.name, engine, known, runs)
 
     results = Results(options.work / f"unseen-{options.search_runs or 'usual'}-runs.json")
-    for figure, compares in ("unseen-bugs", False), ("unseen-against", True):
+    scores = {"further-bugs": further, "unseen-bugs": unseen, "unseen-against": unseen}
+    for figure, bugs in scores.items():
+        compares = figure == "unseen-against"
         found: dict[str, list[bool]] = {}
         reachable: Counter[str] = Counter()
-        for bug in map(bugs.__getitem__, options.names or bugs):
+        for bug in (bugs[name] for name in options.names or bugs if name in bugs):
             key = f"{bug.name} --against" if compares else bug.name
             result = results.get(
                 key, bool(options.names), functools.partial(measure, bug, compares)
@@ -111,7 +114,7 @@ def main() -> bool:
             reachable[bug.library] += not bug.out_of_reach
         for library, outcomes in found.items():
             score = f"{sum(outcomes)} of {len(outcomes)}"
-            reach = [] if compares else [f"{reachable[library]} of {len(outcomes)}"]
+            reach = [f"{reachable[library]} of {len(outcomes)}"] * (figure == "unseen-bugs")
             record(f"{figure}.{library}", *reach, score)
             print(f"{score} bugs of {library} are found{' by --against' * compares}")
     return True

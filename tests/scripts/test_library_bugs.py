@@ -236,12 +236,12 @@ def test_each_bug_has_its_fix_and_a_valid_scenario(t):
     t.wavetank("check", str(HERE / "scenarios")).expect(0)
 
 
-def test_the_unseen_bugs_are_ten_other_fixes(t):
+def test_the_unseen_and_the_further_bugs_are_twenty_other_fixes(t):
     from real_bugs import read_bugs
     from unseen_bugs import RUNS
 
-    bugs = read_bugs("unseen_bugs.toml").values()
-    assert len({bug.fix for bug in bugs} - {bug.fix for bug in read_bugs().values()}) == 10
+    bugs = (read_bugs("unseen_bugs.toml") | read_bugs("further_bugs.toml")).values()
+    assert len({bug.fix for bug in bugs} - {bug.fix for bug in read_bugs().values()}) == 20
     for bug in bugs:
         check(bug.edits and re.search(r"/commit/[0-9a-f]{40}$", bug.fix), bug)
         check(bug.library in RUNS, bug)
