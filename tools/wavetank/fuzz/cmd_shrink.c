@@ -61,7 +61,9 @@ static void count_seeds(void *data)
     scenario_editor result = {0};
     scenario_editor_read(&result, text);
     const uint64_t own = scenario_config(result.parsed)->seed;
-    const uint64_t end = cmd_wall_us() + (c->budget_s * 1000000);
+    /* A result that is not finished is not worth a second wait as long as the first. */
+    const uint64_t seconds = f->examples->out_of_time ? c->budget_s / 4 : c->budget_s;
+    const uint64_t end = cmd_wall_us() + (seconds * 1000000);
     search_verdict verdict = {0};
     sim_text seeded = {0};
     while (count->tried < SCRIPT_OTHER_SEEDS && !verdict.hung && !cmd_interrupted &&
