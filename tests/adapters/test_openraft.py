@@ -221,6 +221,37 @@ def test_a_deferred_snapshot_is_built_at_the_next_trigger(t):
         check(("snapshot building is refused" in trace) == bool(option), f"with '{option}'")
 
 
+def test_late_replies_lengthen_no_call_of_a_later_term(t):
+    story = """cluster 3; tolerant; preset elected n1; read n1 "get"; timeout n2; settle
+        cut n2 -> n1; elect n1; heal; propose n1 "add 1"; transfer n1 -> n2
+        await n2 leader within 1s"""
+    check_cases(t, engine(), {"transfers": story})
+
+
+def test_a_write_that_is_refused_for_want_of_a_lease_says_so_and_is_retried(t):
+    story = """cluster 3; elect n1; converge; isolate n3; timeout n3; propose n1 "add 1" as w; """
+    retried = """expect w retry; request anna "add 1" as again; await again ok within 2s"""
+    check_cases(t, engine(), {"retried": story + retried})
+    path = t.scenario("x.scenario", (story + "converge; expect w ok").replace(";", "\n"))
+    t.wavetank("run", "--engine", engine(), path).expect(
+        1, out=["returned 'no_lease'", "has skipped"], not_out=["lease_reads", "RequestVote"]
+    )
+
+
+def test_an_entry_of_another_leader_of_the_same_term_is_a_conflict(t):
+    story = """cluster 3; timeout n1; settle only n1 n2 until n1 leader; isolate n1; elect n3; heal
+        elect n2; expect event truncate n1; expect n1 term 99"""
+    t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", story.replace(";", "\n"))).expect(
+        1, out="term 99", not_out="conflicts with nothing"
+    )
+
+
+def test_a_durable_state_machine_catches_up_while_it_starts(t):
+    story = """cluster 2; option modes "saves_commit durable_state"; tolerant; disk n2 error read
+        elect n1; restart n2; expect n2 commit 1"""
+    check_cases(t, engine(), {"starts": story})
+
+
 def test_an_empty_spare_joins_and_keeps_the_first_membership_through_a_restart(t):
     start = "cluster 4; spare n4; option modes empty_spares; elect n1; "
     cases = {

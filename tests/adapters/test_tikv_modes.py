@@ -9,7 +9,7 @@ from hosted_library import built_engine, check_cases
 
 MODES = (
     "ticks advance durable_state background batch_append skip_bcast_commit small_limits unreachable"
-    " unchecked forwarding"
+    " unchecked forwarding empty_spares"
 )
 LIFE = """
     timeout n1; settle; expect n1 leader; heartbeat n1; expect message n1 -> n2 Heartbeat

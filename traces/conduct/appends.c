@@ -202,6 +202,10 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
     const uint64_t first_deleted = after->last.index + 1;
     if (after->last.index >= re->before.last.index || may_delete_from(re, f, first_deleted))
         return;
+    /* If one term can have several leaders, entries of equal terms can conflict too. */
+    const bool is_ranked = r->t->header.leaders_ordered_by_node;
+    if (is_ranked && first_deleted >= f->prev.index && first_deleted <= f->end)
+        return;
     /* The breach is only about the entries before a difference.  The others may go. */
     const uint64_t difference = first_difference(re, f);
     uint64_t last_to_keep = re->before.last.index;
@@ -212,8 +216,7 @@ static void judge_deletion(review *r, server *s, const trace_fields *f, const tr
                       "deletes entry %" PRIu64 ", which conflicts with nothing in the request",
                       first_deleted);
     breach_set_entries(b, s->id, first_deleted, last_to_keep);
-    /* If one term can have several leaders, entries of equal terms can conflict too. */
-    b->is_unsafe &= !is_stale_tail(s, first_deleted) && !r->t->header.leaders_ordered_by_node;
+    b->is_unsafe &= !is_stale_tail(s, first_deleted) && !is_ranked;
 }
 
 /* The trace does not show the entries that a node loads again after a crash has undone the

@@ -349,8 +349,9 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
         return false;
     if (q->t->foreign) /* a recording may omit what would confirm it */
         return given->is_final;
+    /* The model knows only the lease for reads. */
     if (given->topic == ABOUT_LEASE && r.response->as->request.status == SIM_STATUS_RETRY)
-        return false; /* the model knows only the lease for reads */
+        return q->is_complete = is_last_word(r);
     if (given->state)
         return say_state(q, r, given);
     if (given->topic == ABOUT_LEADER && loses_leader_in_step(q, r.response))

@@ -32,7 +32,7 @@ pub struct Memory {
     /// Since the last answer, a voter with a newer log has refused its vote.
     pub behind: bool,
     vote: Option<VoteOf<C>>,
-    /// The least time in microseconds that a call waits for its reply.
+    /// The least time in microseconds that a call waits for its reply, until the term ends.
     pub patience: u64,
     saved_commit: u64,
     log: BTreeMap<u64, EntryOf<C>>,
@@ -197,20 +197,24 @@ impl Store {
         }
     }
 
-    async fn save(&self) -> io::Result<()> {
+    /// The write of the vote, and of all that is kept with it.
+    fn state_write(&self) -> impl FnOnce(&mut Answer) + Send + use<> {
         let vote = self.memory().vote();
         let commit = self.memory().saved_commit;
         let name = self.node.name_of(vote.leader_id.node_id).to_string();
         let mut extra = if vote.committed { b"committed".to_vec() } else { vec![] };
         if self.node.has_mode("durable_state") {
             let State(meta, hash) = &self.memory().state;
-            serde_json::to_writer(&mut extra, &(meta, hash))?;
+            serde_json::to_writer(&mut extra, &(meta, hash)).unwrap();
         }
-        let written = self.port.write(move |answer| {
+        move |answer: &mut Answer| {
             answer.save_with_commit(vote.leader_id.term, &name, commit);
             answer.extra(&extra);
-        });
-        written.await;
+        }
+    }
+
+    async fn save(&self) -> io::Result<()> {
+        self.port.write(self.state_write()).await;
         Ok(())
     }
 
@@ -327,6 +331,9 @@ impl RaftLogStorage<C> for Store {
     }
     async fn save_vote(&mut self, &vote: &VoteOf<C>) -> io::Result<()> {
         self.may_write("save_vote")?;
+        if self.memory().vote().leader_id.term != vote.leader_id.term {
+            self.memory().patience = 0;
+        }
         self.memory().vote = Some(vote);
         self.memory().heard = true;
         self.save().await
@@ -437,7 +444,8 @@ impl RaftStateMachine<C> for Store {
             responder.into_iter().for_each(|responder| responder.send(()));
         }
         if self.node.has_mode("durable_state") {
-            self.save().await?;
+            // It does not wait, because openraft also applies entries while it starts.
+            self.port.write_then(self.state_write(), || ());
         }
         Ok(())
     }
