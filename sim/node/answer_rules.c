@@ -49,8 +49,8 @@ static bool is_definite(const sim *t, const asked *request, const sim_action *an
         return true;
     const bool has_lost_office =
         t->asking != answer->ticket &&
-        (strcmp(answer->text, "not_leader") == 0 || strcmp(answer->text, "no_leader_yet") == 0 ||
-         strcmp(answer->text, "no_lease") == 0);
+        (strcmp(answer->text, "not_leader") == 0 ||
+         strcmp(answer->text, "no_leader_yet") == 0 || strcmp(answer->text, "no_lease") == 0);
     return !sim_outcome_is_unknown(answer->text) && !(request->is_change && has_lost_office);
 }
 

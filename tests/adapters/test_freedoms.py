@@ -1,4 +1,4 @@
-"""sim/engines/freedoms.md names each mode of an adapter, and a mode takes the freedom that it names.
+"""sim/engines/freedoms.md names each mode of an adapter, and each mode takes its freedom.
 
 The tests of each library have the effects of further modes.
 """
@@ -29,15 +29,15 @@ EFFECTS = {
         expect not sent n2 -> n1 AppendEntriesReply""",
     "microraft small_limits": f"""{MISSES_FOUR}; section "n3 catches up"
         await n3 state "4" within 2s; expect event append n3 at least 2 times""",
-    "microraft snapshot_chunks": f"""elect n1; isolate n3; repeat 3; propose n1 "add 1"; settle; end
+    "microraft snapshot_chunks": """elect n1; isolate n3; repeat 3; propose n1 "add 1"; settle; end
         snapshot n1; heal; await n3 state "3" within 2s
         expect sent n3 -> n1 InstallSnapshotReply at least 3 times
         crash n3; restart n3; expect n3 snapshot 4@1 state "3" """,
     "openraft partial_appends": f"""{MISSES_FOUR}; section "n3 catches up"
         await n3 state "4" within 2s; expect event append n3 at least 3 times""",
     "openraft no_hints": """elect n1; converge; isolate n3
-        repeat 200; propose n1 "add 1"; end; settle; elect n2; section "n2 seeks the end of n3's log"
-        heal; await n3 state "200" within 2s
+        repeat 200; propose n1 "add 1"; end; settle; elect n2
+        section "n2 seeks the end of n3's log"; heal; await n3 state "200" within 2s
         expect sent n3 -> n2 AppendEntriesReply ok no at least 2 times""",
     "openraft durable_state": """elect n1; propose n1 "add 1"; converge; crash n2; isolate n2
         restart n2; expect n2 commit 2""",

@@ -241,7 +241,8 @@ def test_a_write_that_is_refused_for_want_of_a_lease_says_so_and_is_retried(t):
 def test_an_entry_of_another_leader_of_the_same_term_is_a_conflict(t):
     story = """cluster 3; timeout n1; settle only n1 n2 until n1 leader; isolate n1; elect n3; heal
         elect n2; expect event truncate n1; expect n1 term 99"""
-    t.wavetank("run", "--engine", engine(), t.scenario("x.scenario", story.replace(";", "\n"))).expect(
+    path = t.scenario("x.scenario", story.replace(";", "\n"))
+    t.wavetank("run", "--engine", engine(), path).expect(
         1, out="term 99", not_out="conflicts with nothing"
     )
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import wavetank.Answer;
 import wavetank.Entry;
@@ -67,9 +68,10 @@ final class SimulatedStore implements RaftStore, StateMachine {
   }
 
   private List<Chunk> split(byte[] application, byte[] hash) {
-    int size = application.length;
+    IntUnaryOperator start = i -> application.length * i / chunkCount;
     return IntStream.range(0, chunkCount)
-        .mapToObj(i -> Arrays.copyOfRange(application, size * i / chunkCount, size * (i + 1) / chunkCount))
+        .mapToObj(
+            i -> Arrays.copyOfRange(application, start.applyAsInt(i), start.applyAsInt(i + 1)))
         .map(part -> new Chunk(part, hash))
         .toList();
   }
@@ -182,7 +184,7 @@ final class SimulatedStore implements RaftStore, StateMachine {
 
   @Override
   public void persistSnapshotChunk(SnapshotChunk chunk) {
-    var persisted = persistedChunks.computeIfAbsent(chunk.getIndex(), _ -> new TreeMap<>());
+    var persisted = persistedChunks.computeIfAbsent(chunk.getIndex(), index -> new TreeMap<>());
     persisted.put(chunk.getSnapshotChunkIndex(), chunk.getOperation());
     if (persisted.size() < chunk.getSnapshotChunkCount()) {
       return;

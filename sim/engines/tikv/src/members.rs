@@ -129,7 +129,8 @@ impl Server {
         let first = ids(&self.node, &self.node.members);
         for single in difference(&ConfState::default(), &first.voters, &first.learners) {
             let change = ConfChangeV2 { changes: vec![single].into(), ..Default::default() };
-            self.raft.mut_store().members = self.raft.apply_conf_change(&change).expect("a new node");
+            self.raft.mut_store().members =
+                self.raft.apply_conf_change(&change).expect("a new node");
         }
     }
 
