@@ -19,8 +19,8 @@ PARAGRAPH = re.compile(
     r"The runs part here:\n  line (?P<line>\d+): (?P<input>.*)\.\n"
     r"    the built-in Raft (?:gets it in line (?P<other_line>\d+), and )?(?P<core>.*)\n"
     r"    (?P<library>.*)\n(?:      .*\n)*"
-    r"(?:  Line (?P<timeout>\d+) has skipped (?P<time>\S+), and (?P<leader>\S+) has had no "
-    r"acknowledgment since\.\n)?\n"
+    r"(?:  (?:Line|The timeouts of lines) (?P<timeout>\d+) (?:has|to (?P<last>\d+) have) "
+    r"skipped (?P<time>\S+), and (?P<leader>\S+) has had no acknowledgment since\.\n)?\n"
 )
 NODES = r"(\w+(?:(?:, | and )(?!(?:[a-z]+s|does) )\w+)*)"
 MESSAGE = r"(heartbeat|reply|(?:accepting |refusing )?[A-Z]\w+)"
@@ -222,14 +222,19 @@ def fits(step: Step, own: list[Claim], other: list[Claim]) -> bool:
 
 def has_skipped(step: Step, m: re.Match[str]) -> bool:
     run, leader = step.run, m["leader"]
-    for command in run.find("command", until=step.input["seq"], line=int(m["timeout"])):
-        skipped_us = run.time(command["seq"] + 1) - command["at_us"]
+    lines, skipped_us = [], 0
+    for command in reversed(list(run.find("command", until=step.input["seq"]))):
         heard = run.find("deliver", leader, command["seq"], step.input["seq"])
+        if any(verdict(run.sends[e["id"]]) == "yes" and "ignored" not in e for e in heard):
+            break
+        if command["verb"] != "timeout" or run.time(command["seq"] + 1) == command["at_us"]:
+            continue
+        lines.append(command["line"])
+        skipped_us += run.time(command["seq"] + 1) - command["at_us"]
         if (
-            command["verb"] == "timeout"
-            and leader == step.input["node"]
+            leader == step.input["node"]
+            and (min(lines), max(lines)) == (int(m["timeout"]), int(m["last"] or m["timeout"]))
             and skipped_us == round(microseconds(m["time"]))
-            and not any(verdict(run.sends[e["id"]]) == "yes" and "ignored" not in e for e in heard)
         ):
             return True
     return False

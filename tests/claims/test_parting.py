@@ -146,6 +146,14 @@ def test_the_time_that_a_timeout_has_skipped_is_named_if_the_leader_gives_up(t):
     assert problems(t, re.sub(r"skipped \S+,", "skipped 1ms,", out))
 
 
+def test_the_time_of_several_timeouts_is_added_up(t):
+    text = "cluster 3; elect n1; converge; isolate n3; timeout n3; timeout n3; "
+    out = report(t, "lease", text + 'propose n1 "add 1" as w; settle; expect w ok')
+    assert "\n  The timeouts of lines 5 to 6 have skipped " in out, out
+    check_none(problems(t, out))
+    assert problems(t, out.replace("lines 5 to 6", "lines 6 to 6"))
+
+
 def test_a_step_that_only_repeats_the_failed_line_is_left_out(t):
     text = 'cluster 3; option lease_reads on; elect n1; read n1 "get" lease as r; expect r refused'
     out = report(t, "etcd", text)

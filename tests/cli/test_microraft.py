@@ -3,7 +3,7 @@ import json
 import os
 
 from harness import ROOT, check
-from hosted_library import built_engine, check_records
+from hosted_library import built_engine, check_cases, check_records
 
 SOURCE = os.path.join(ROOT, "sim/engines/microraft")
 
@@ -237,3 +237,12 @@ def test_a_removed_server_cannot_rejoin_until_the_next_run(t):
     t.scenario("second.scenario", join)
     result = conformance(t, ["first.scenario", "second.scenario"])
     check((result["not_applicable"], result["as_expected"]) == (1, 1), str(result))
+
+
+def test_a_follower_gets_no_snapshot_if_a_round_trip_outlasts_a_heartbeat_period(t):
+    """The leader announces the snapshot again in each period, with a new flow control number.
+    InstallSnapshotResponseHandler then drops the request for a chunk, whose number is old."""
+    story = """cluster 3; elect n1; isolate n3; repeat 3; propose n1 "add 1"; settle; end
+        snapshot n1 n2; heal; link n1 <-> n3 latency {}; {} n3 state "3" within 2s"""
+    cases = {"fast": story.format("20ms", "await"), "slow": story.format("30ms", "never")}
+    check_cases(t, engine(), cases)

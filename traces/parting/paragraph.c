@@ -171,15 +171,25 @@ static void put_skipped_time(const parting_side *side, const trace_event *input,
         return;
     const trace_event *heard =
         event_up_to(events_of(side->model, input->node_id, LIST_SUPPORT), input);
+    uint64_t skipped_us = 0;
+    uint32_t first = UINT32_MAX, last = 0;
     for (const trace_event *e = input - 1; heard && e > heard; e--) {
         if (trace_verb(e) != SIM_VERB_TIMEOUT || e[1].kind != SIM_EVENT_TIMER ||
             e[1].node_id == input->node_id || e[1].at_us == e->at_us)
             continue;
-        sim_text_format(
-            out, "  Line %" PRIu32 " has skipped %s, and %s has had no acknowledgment since.\n",
-            e->line, trace_duration(e[1].at_us - e->at_us).text, input->node);
-        return;
+        skipped_us += e[1].at_us - e->at_us;
+        first = e->line < first ? e->line : first;
+        last = e->line > last ? e->line : last;
     }
+    if (!skipped_us)
+        return;
+    if (first == last)
+        sim_text_format(out, "  Line %" PRIu32 " has", first);
+    else
+        sim_text_format(out, "  The timeouts of lines %" PRIu32 " to %" PRIu32 " have", first,
+                        last);
+    sim_text_format(out, " skipped %s, and %s has had no acknowledgment since.\n",
+                    trace_duration(skipped_us).text, input->node);
 }
 
 /* ---- the whole ---- */

@@ -21,7 +21,8 @@ const scenario_command_info lang_timer_commands[] = {
              "ignores it, as a spare does. With `check_quorum`, a "
              "leader has this timer, and uses it to check that it has heard from a majority. "
              "Once time runs, the skipped time does not count for the election timer of a "
-             "follower that its leader can reach, or of a leader that hears a majority.",
+             "follower that its leader can reach, or of a leader that hears a majority. It "
+             "does count for a lease, and for the time in which a follower refuses votes.",
      .example = "cluster 3\n"
                 "timeout n2\n"
                 "expect n2 candidate term 1 vote n2\n"
