@@ -23,7 +23,7 @@ const OwnTimers = "own_timers"
 func OfferOwnTimers(about *wavetank.About) { offerMode(about, OwnTimers) }
 
 func offerMode(about *wavetank.About, mode string) {
-	const modesMax = 12
+	const modesMax = 16
 	if len(about.Modes) < modesMax && !slices.Contains(about.Modes, mode) {
 		about.Modes = append(slices.Clip(about.Modes), mode)
 	}
