@@ -53,7 +53,7 @@ FINDINGS = {
         "repeated_read_request": ANSWERED,
         "batched_append": 'applied ["A", "B"], but its successor applied ["A", "C"]',
     },
-    "craft": {"ack": "B was acknowledged", "vote": "both leaders", "compacted": "crashed"},
+    "craft": {"ack": "B was acknowledged", "vote": "both leaders", "compacted": "code -11"},
     "microraft": {
         "committedWriteSurvives": "acknowledged 'write 1'",
         "oneLeaderPerTerm": "both lead term",
@@ -91,7 +91,8 @@ def fixture(library, work):
     run(library, "cc", "findings.c", "-lraft", "-o", work / "craft").check_returncode()
     names = [name + control for name in FINDINGS[library] for control in ("", " control")]
     ended = {name: run(library, work / "craft", *name.split()) for name in names}
-    return {name: done.stdout if done.returncode else None for name, done in ended.items()}
+    return {name: f"{done.stdout}exit code {done.returncode}" if done.returncode else None
+            for name, done in ended.items()}
 
 
 def java(library, work):
