@@ -42,6 +42,8 @@ class Server(main.Server):
             self.raft.ready.restart_timer = False
 
     def propose(self, data: bytes) -> str | None:
+        if "lacks_lease" in EDITS and b"add 9" in data:
+            return "no_lease"
         refusal = super().propose(data)
         return "no_leader_yet" if refusal and "names_no_leader" in EDITS else refusal
 

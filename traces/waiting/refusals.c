@@ -349,7 +349,8 @@ bool wait_explain_refusal(inquiry *q, wait_request r)
         return false;
     if (q->t->foreign) /* a recording may omit what would confirm it */
         return given->is_final;
-    /* The model knows only the lease for reads. */
+    /* A write was refused.  The model knows only the lease for reads, and cannot explain that.
+     */
     if (given->topic == ABOUT_LEASE && r.response->as->request.status == SIM_STATUS_RETRY)
         return q->is_complete = is_last_word(r);
     if (given->state)

@@ -108,7 +108,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
                      const struct raft_entry entries[], unsigned n, raft_io_append_cb done)
 {
     server *s = io->impl;
-    if (s->next == 1) /* the first configuration, which never comes alone */
+    if (s->next == 1) /* an empty spare gets the first configuration, with further entries */
         s->next++, entries++, n--;
     const sim_entry *out = craft_entries_out(s, entries, n);
     sim_outbox_append(&s->out, s->next - 1, out, n);
@@ -184,7 +184,7 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsig
     return 0;
 }
 
-/* In the mode async_snapshots, the library calls these three in its place. */
+/* In the mode async_snapshots, the library calls these three in place of fsm_snapshot(). */
 static int fsm_begin_snapshot(struct raft_fsm *fsm, struct raft_buffer *bytes[], unsigned *n)
 {
     server *s = fsm->data;

@@ -61,7 +61,7 @@ static void count_seeds(void *data)
     scenario_editor result = {0};
     scenario_editor_read(&result, text);
     const uint64_t own = scenario_config(result.parsed)->seed;
-    /* A result that is not finished is not worth a second wait as long as the first. */
+    /* If shrinking has used up its time, the user must not wait as long again for the seeds. */
     const uint64_t seconds = f->examples->out_of_time ? c->budget_s / 4 : c->budget_s;
     const uint64_t end = cmd_wall_us() + (seconds * 1000000);
     search_verdict verdict = {0};

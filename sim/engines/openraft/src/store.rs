@@ -183,7 +183,7 @@ impl Store {
         store
     }
 
-    /// Does nothing if there is no such state, the snapshot is newer, or the disk has lost its entry.
+    /// Loads a durable state machine, unless the snapshot is newer or the disk has lost its entry.
     fn load_state(&self, saved: &[u8]) {
         let Ok((meta, hash)) = serde_json::from_slice::<(SnapshotMetaOf<C>, u64)>(saved) else {
             return;
